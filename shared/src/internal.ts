@@ -502,7 +502,16 @@ export {
   tablesBase,
 } from './world/copy-and-compare.ts'
 export { DespawnLog } from './world/despawn-log.ts'
-export { clearRows, copyRow, findRow, gatherRows, teleportsOf } from './world/entity-rows.ts'
+export {
+  clearRows,
+  copyInts,
+  copyRow,
+  copyRows,
+  equalRun,
+  findRow,
+  gatherRows,
+  teleportsOf,
+} from './world/entity-rows.ts'
 export {
   EVENT_FIELDS,
   EVENT_INDEX,

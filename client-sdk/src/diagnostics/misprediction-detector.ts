@@ -75,7 +75,7 @@ export class MispredictionDetector {
   }
 
   compare(comparison: Comparison): void {
-    const all = rowsOf(this.#game, comparison)
+    const all = rowsOf(this.#game, comparison, this.#streaks.size > 0)
     const unpredicted = this.#unpredicted(all, comparison.snapshot)
     const streaks = new Map<string, Streak>()
     let others: RemoteInfluenceDetector | undefined

@@ -8,12 +8,12 @@ import {
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
-  findRow,
   fromRaw,
   HEADER_COUNTS,
   predictsAll,
   SEAT_PRESENT,
 } from '@tickmesh/shared/internal'
+import { RowWalk } from './row-walk.ts'
 
 /** Two snapshots in a row, and what the client has predicted from the first for the tick of the second. */
 export interface Comparison {
@@ -33,16 +33,27 @@ export interface Rows {
   readonly snapshot: number
 }
 
-/** Each entity of the snapshot. Its row is -1 in a world that lacks it. */
-export function rowsOf(game: CompiledGame, { earlier, predicted, snapshot }: Comparison): Rows[] {
+/**
+ * The entities of the snapshot. A row is -1 in a world that lacks the entity. Those that have no owner and are the same in
+ * all three worlds explain nothing, and may be thousands. So they are left out, unless `includesStill` is true.
+ */
+export function rowsOf(
+  game: CompiledGame,
+  { earlier, predicted, snapshot }: Comparison,
+  includesStill = false,
+): Rows[] {
   const all: Rows[] = []
   for (const type of game.entities) {
     if (type.grid !== undefined) continue
-    const rowIn = (world: Int32Array, id: number) => findRow(type, world, world[HEADER_COUNTS + type.index] ?? 0, id)
-    for (let row = 0; row < (snapshot[HEADER_COUNTS + type.index] ?? 0); row++) {
-      const id = snapshot[type.base + COLUMN_ID * type.rows + row] ?? 0
+    const count = snapshot[HEADER_COUNTS + type.index] ?? 0
+    const [inEarlier, inPredicted] = [new RowWalk(type, snapshot, earlier), new RowWalk(type, snapshot, predicted)]
+    for (let row = 0; row < count; row++) {
+      inEarlier.moveTo(row)
+      inPredicted.moveTo(row)
       const owner = snapshot[type.base + COLUMN_OWNER * type.rows + row] ?? 0
-      all.push({ type, id, owner, earlier: rowIn(earlier, id), predicted: rowIn(predicted, id), snapshot: row })
+      if (!includesStill && owner === 0 && inEarlier.isEqual && inPredicted.isEqual) continue
+      const id = snapshot[type.base + COLUMN_ID * type.rows + row] ?? 0
+      all.push({ type, id, owner, earlier: inEarlier.row, predicted: inPredicted.row, snapshot: row })
     }
   }
   return all

@@ -154,6 +154,13 @@ export class CorrectionSmoothing {
     for (let i = 0; hasDecayed && i < known.raw.length; i++) known.raw[i] = (known.raw[i] ?? 0) * this.#decayFactor
   }
 
+  /** True if `onPast` may have something to do for an entity of this type. */
+  hasPredicted(typeIndex: number): boolean {
+    if (this.#offsets.size > 0)
+      for (const each of this.#offsets.values()) if (each.typeIndex === typeIndex && !each.past) return true
+    return false
+  }
+
   /** An entity that is drawn from snapshots must not slide when the prediction is corrected. */
   onPast(id: number): void {
     if (this.#offsets.size > 0 && this.#offsets.get(id)?.past === false) this.#offsets.delete(id)

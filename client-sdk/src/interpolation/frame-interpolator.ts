@@ -5,10 +5,12 @@
  */
 import {
   COLUMN_ID,
+  COLUMN_OWNER,
   type CollectionBlockStore,
   type CompiledEntity,
   type CompiledGame,
   copyRow,
+  copyRows,
   copyWorld,
   FRACTION_ONE,
   HEADER_COUNTS,
@@ -39,6 +41,8 @@ export class FrameInterpolator {
   despawned: ReadonlyMap<number, unknown> | undefined
   /** Called for each entity that a frame takes from the prediction. */
   onPredicted: ((id: number) => void) | undefined
+  /** Set if the entities of this seat are predicted, and no others. Frames then pass over the others in runs. */
+  onlySeat: number | undefined
   readonly world: World
   /** Moves the bodies, children and riders of a composed frame. `next` is the newer predicted world. */
   drawBodies: ((next: Int32Array) => void) | undefined
@@ -136,12 +140,35 @@ export class FrameInterpolator {
     const { type } = past
     const out = this.world.ints
     const countThen = drawn[HEADER_COUNTS + index] ?? 0
-    let surplus = surplusOf(past, this.present, this.#predicts)
+    let surplus = surplusOf(type, this.past, this.present, this.#predicts)
     let rowPast = 0
     let rowPresent = 0
     let then = 0
     let to = 0
+    // `out` began as a copy of the past, and still is one from this row on.
+    let unwritten = 0
+    const hasRuns = this.onlySeat !== undefined && !leaving?.entities.size && !smoothing.hasPredicted(index)
     while ((rowPast < past.count || rowPresent < present.count) && to < type.max) {
+      // Spectators have no present.
+      const isPastOnly = present.count === 0 && surplus <= 0 && !this.despawned?.size
+      const limit = Math.min(
+        past.count - rowPast,
+        isPastOnly ? type.max : present.count - rowPresent,
+        countThen - then,
+        type.max - to,
+      )
+      const run = hasRuns ? this.#playbackRun(type, firstRow, rowPast, isPastOnly ? -1 : rowPresent, then, limit) : 0
+      if (run > 0) {
+        copyRows(type, unwritten <= rowPast ? out : this.past.ints, rowPast, out, to, run)
+        this.#modes.fill(INTERPOLATED, firstRow + to, firstRow + to + run)
+        rowPast += run
+        if (!isPastOnly) rowPresent += run
+        then += run
+        to += run
+        unwritten = to
+        continue
+      }
+      unwritten = to + 1
       const idPast = rowPast < past.count ? idAt(type, this.past.ints, rowPast) : Infinity
       const idPresent = rowPresent < present.count ? idAt(type, this.present.ints, rowPresent) : Infinity
       const inPresent = idPresent <= idPast
@@ -174,10 +201,35 @@ export class FrameInterpolator {
         else if (mode === INTERPOLATED && was !== undefined) smoothing.onPast(id)
         this.#modes[firstRow + to++] = mode
       }
+      if (was !== undefined) then++
       if (inPresent) rowPresent++
       if (inPast) rowPast++
     }
     out[HEADER_COUNTS + index] = to
+  }
+
+  /** How many entities, from these rows on, are drawn from the snapshots as they were in the last frame. */
+  #playbackRun(
+    type: CompiledEntity,
+    firstRow: number,
+    rowPast: number,
+    rowPresent: number,
+    then: number,
+    limit: number,
+  ): number {
+    const { drawn, onlySeat } = this
+    const past = this.past.ints
+    const present = rowPresent < 0 ? past : this.present.ints
+    const modes = this.#previousModes
+    const ids = type.base + COLUMN_ID * type.rows
+    const owners = type.base + COLUMN_OWNER * type.rows
+    const rowNow = rowPresent < 0 ? rowPast : rowPresent
+    for (let n = 0; n < limit; n++) {
+      const id = past[ids + rowPast + n]
+      if (present[ids + rowNow + n] !== id || drawn[ids + then + n] !== id) return n
+      if (present[owners + rowNow + n] === onlySeat || modes[firstRow + then + n] !== INTERPOLATED) return n
+    }
+    return limit
   }
 }
 

@@ -61,6 +61,9 @@ export class FramePresenter {
       strict,
       snapshots.blocks,
     )
+    // No entity has the owner -1, and a spectator predicts none.
+    if (prediction.seat === 0) this.screen.onlySeat = -1
+    else if (game.predict === 'own' && !game.attachments) this.screen.onlySeat = prediction.seat
     if (prediction.seat !== 0) {
       const near = nearPredictionOf(game)?.screenFor(game, prediction.seat)
       this.#partial = near?.partialFor?.(prediction.worlds, strict)

@@ -135,7 +135,7 @@ export class RollbackPrediction {
   /** The server refuses the presses of inputs up to this tick, if it has not applied them yet. */
   #refusedTick = -1
   readonly #isPredicted = (type: CompiledEntity, row: number): boolean =>
-    this.#sim.context.skipsOthers
+    this.#game.predict === 'own' && this.seat !== 0
       ? this.#isOwn(type, row)
       : this.#sim.predicts(this.#sim.world.table(type.index).viewAt(row))
   readonly #isDrawnPredicted = (type: CompiledEntity, row: number): boolean =>

@@ -1,4 +1,5 @@
 import { SnapshotRing, type View, World, worldAtStamp } from '@tickmesh/shared/internal'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { CorrectionSmoothing } from '../../src/interpolation/correction-smoothing.ts'
 import { FrameInterpolator } from '../../src/interpolation/frame-interpolator.ts'
@@ -146,6 +147,44 @@ describe('the screen', () => {
     for (let n = 0; n < 60; n++) show(0, 100)
     predictsAll = true
     expect(show(0, 100, 1)).toBe(100)
+  })
+
+  it('draws the same frames when it passes over the entities of others in runs', async () => {
+    const boat = fc.record({
+      owner: fc.constantFrom(0, 0, 0, 2, OWN),
+      x: fc.nat(3),
+      changes: fc.array(fc.nat(29), { minLength: 8, maxLength: 8 }),
+    })
+    const property = fc.property(fc.array(boat, { maxLength: pond.entities[0]?.max ?? 0, size: 'max' }), (boats) => {
+      // In each of eight worlds, a few boats are missing, have moved, or have another owner.
+      const worlds = Array.from({ length: 8 }, (_, n) =>
+        memoryOf(
+          boats.flatMap(({ owner, x, changes }, at) =>
+            (changes[n] ?? 0) < 3
+              ? []
+              : { id: at + 1, owner: changes[n] === 3 ? OWN : owner, x: changes[n] === 4 ? 50 : x },
+          ),
+        ),
+      )
+      const frames = (onlySeat?: number) => {
+        const screen = Object.assign(new FrameInterpolator(pond, predicts), { onlySeat, despawned: new Map([[3, 0]]) })
+        const smoothing = new CorrectionSmoothing(pond)
+        return [0, 0, 1, 2, 2, 3, 4].map((n) => {
+          const [before, after] = worlds.slice(n + 2) as [Int32Array, Int32Array]
+          screen.compose(
+            { find: (tick) => worlds[tick] },
+            { older: n, newer: n + 1, fraction: 64 },
+            before,
+            after,
+            0.5,
+            smoothing,
+          )
+          return JSON.stringify(screen.world.byName.boat)
+        })
+      }
+      expect(frames(OWN)).toEqual(frames())
+    })
+    await fc.assert(property, { numRuns: 40 })
   })
 
   it('returns false if a snapshot of the view stamp is missing, and its views cannot be changed', () => {

@@ -3,13 +3,17 @@ import { FULL_TEXTS } from '#texts'
 import type { CollectionBlock } from '../blocks/collection-block.ts'
 import type { List } from '../blocks/collection-types.ts'
 import { usageError } from '../errors/usage-error.ts'
-import { type PartMaker, type RowView, refuse } from '../fields/row-view.ts'
+import { type PartMaker, refuse } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
 import { isGuarded } from '../fields/write-policy.ts'
 import type { DrawnList, ListColumn } from '../wire/blocks/list-block-type.ts'
 import { defineObjectField, type FieldSource } from '../world/compound-field-view.ts'
 import { indexProxy } from './array-index-proxy.ts'
 import { blockOf, draftOf, misuse, tooLong } from './field-block-lookup.ts'
+import { RecordsByIndex } from './records-by-index.ts'
+
+/** A shorter list would gain less from `RecordsByIndex` than its memory is worth. */
+const MIN_CACHED_WORDS = 16
 
 /** For JavaScript, which has no types to stop it: `hand[0]`, and the other methods of arrays, which use such indexes. */
 const AS_ARRAY = /* @__PURE__ */ indexProxy<ListView>(Array.prototype, {
@@ -32,6 +36,7 @@ class ListView implements List<unknown> {
   readonly #source: FieldSource
   readonly #column: ListColumn
   readonly #drawn: DrawnList | undefined
+  #records: RecordsByIndex | undefined
 
   constructor(source: FieldSource, column: ListColumn) {
     this.#source = source
@@ -39,18 +44,14 @@ class ListView implements List<unknown> {
     this.#drawn = source.view.world.isDrawn ? column.type.drawnFor?.() : undefined
   }
 
-  get #view(): RowView {
-    return this.#source.view
-  }
-
   /** The block from which items are read. */
-  get #block(): CollectionBlock {
-    const stored = blockOf(this.#view, this.#column)
-    return this.#drawn?.blockOf(this.#view, stored) ?? stored
+  #block(): CollectionBlock {
+    const stored = blockOf(this.#source.view, this.#column)
+    return this.#drawn?.blockOf(this.#source.view, stored) ?? stored
   }
 
   get #isGuarded(): boolean {
-    return isGuarded(this.#view.world, this.#column.place)
+    return isGuarded(this.#source.view.world, this.#column.place)
   }
 
   get [Symbol.isConcatSpreadable](): boolean {
@@ -58,11 +59,11 @@ class ListView implements List<unknown> {
   }
 
   get length(): number {
-    return blockOf(this.#view, this.#column).length / this.#column.type.width
+    return blockOf(this.#source.view, this.#column).length / this.#column.type.width
   }
 
   set length(length: number) {
-    if (this.#has(length, this.length + 1) && length < this.length) draftOf(this.#view, this.#column, length)
+    if (this.#has(length, this.length + 1) && length < this.length) draftOf(this.#source.view, this.#column, length)
   }
 
   get max(): number {
@@ -71,14 +72,17 @@ class ListView implements List<unknown> {
 
   at(index: number): unknown {
     const { items, width } = this.#column.type
-    const { words, length } = this.#block
+    const { words, length } = this.#block()
     const at = Math.trunc(index) * width + (index <= -1 ? length : 0)
-    return at >= 0 && at < length ? items.read(words, at) : undefined
+    if (!(at >= 0 && at < length)) return undefined
+    if (!items.isRecord || length < MIN_CACHED_WORDS) return items.read(words, at)
+    this.#records ??= new RecordsByIndex(items)
+    return this.#records.read(words, at / width)
   }
 
   indexOf(item: unknown, from = 0): number {
     const { items, width } = this.#column.type
-    const { words, length } = this.#block
+    const { words, length } = this.#block()
     const first = Math.max(0, Math.trunc(from) * width + (from <= -1 ? length : 0))
     for (let at = first; at < length; at += width) if (isEqual(items.read(words, at), item)) return at / width
     return -1
@@ -126,7 +130,7 @@ class ListView implements List<unknown> {
     if (!this.#has(index, length + 1) || !this.#hasRoom(count)) return false
     // A wrong item throws before the list has changed.
     if (this.#isGuarded) for (let n = 0; n < count; n++) this.#convert(items[n])
-    const draft = draftOf(this.#view, this.#column, length + count)
+    const draft = draftOf(this.#source.view, this.#column, length + count)
     draft?.words.copyWithin((index + count) * width, index * width, length * width)
     for (let n = 0; n < count; n++) draft?.words.set(this.#convert(items[n]), (index + n) * width)
     return draft !== undefined
@@ -136,8 +140,8 @@ class ListView implements List<unknown> {
   splice(...change: [start: number, count: number, ...items: unknown[]]): unknown[] {
     const items = this.toArray()
     const removed = items.splice(...change)
-    if (items.length > this.max) tooLong(this.#view, this.#column, items.length, 'items')
-    else if (this.#view.locked && refuse(this.#view, this.#column.place, 'changed')) return []
+    if (items.length > this.max) tooLong(this.#source.view, this.#column, items.length, 'items')
+    else if (this.#source.view.locked && refuse(this.#source.view, this.#column.place, 'changed')) return []
     else this.assign(items)
     return items.length > this.max ? [] : removed
   }
@@ -149,8 +153,8 @@ class ListView implements List<unknown> {
   update(index: number, changes: unknown): void {
     if (!this.#has(index, this.length)) return
     const { type, place } = this.#column
-    const { words } = blockOf(this.#view, this.#column)
-    this.#put(index, type.items.convert(changes, this.#view.world, place, words, index * type.width))
+    const { words } = blockOf(this.#source.view, this.#column)
+    this.#put(index, type.items.convert(changes, this.#source.view.world, place, words, index * type.width))
   }
 
   removeAt(index: number): unknown {
@@ -158,7 +162,7 @@ class ListView implements List<unknown> {
     const { width } = this.#column.type
     if (!this.#has(index, length)) return undefined
     const item = this.at(index)
-    const draft = draftOf(this.#view, this.#column, length - 1)
+    const draft = draftOf(this.#source.view, this.#column, length - 1)
     draft?.words.copyWithin(index * width, (index + 1) * width, length * width)
     return draft && item
   }
@@ -179,11 +183,11 @@ class ListView implements List<unknown> {
     if (items === this) return
     const { type } = this.#column
     const all = Array.isArray(items) ? items : this.#arrayOf(items)
-    if (all.length > type.max) tooLong(this.#view, this.#column, all.length, 'items')
+    if (all.length > type.max) tooLong(this.#source.view, this.#column, all.length, 'items')
     const count = Math.min(all.length, type.max)
     // A wrong item throws before the list has changed.
     if (this.#isGuarded) for (let n = 0; n < all.length; n++) this.#convert(all[n])
-    const draft = draftOf(this.#view, this.#column, count)
+    const draft = draftOf(this.#source.view, this.#column, count)
     for (let index = 0; index < count; index++) draft?.words.set(this.#convert(all[index]), index * type.width)
   }
 
@@ -195,14 +199,14 @@ class ListView implements List<unknown> {
 
   #convert(item: unknown): Int32Array {
     const { type, place } = this.#column
-    const words = type.items.convert(item, this.#view.world, place)
+    const words = type.items.convert(item, this.#source.view.world, place)
     if (item === undefined)
-      misuse(this.#view, place, FULL_TEXTS && [`an item of ${place} is undefined.`, 'Give a value.'])
+      misuse(this.#source.view, place, FULL_TEXTS && [`an item of ${place} is undefined.`, 'Give a value.'])
     return words
   }
 
   #put(index: number, words: Int32Array): void {
-    draftOf(this.#view, this.#column, this.length)?.words.set(words, index * words.length)
+    draftOf(this.#source.view, this.#column, this.length)?.words.set(words, index * words.length)
   }
 
   #hasRoom(count: number): boolean {
@@ -210,7 +214,7 @@ class ListView implements List<unknown> {
     if (length + count <= max) return true
     const { place } = this.#column
     misuse(
-      this.#view,
+      this.#source.view,
       place,
       FULL_TEXTS && [
         `${place} has no room for ${count} more: it has ${length} items, and holds at most ${max}.`,
@@ -224,7 +228,7 @@ class ListView implements List<unknown> {
     if (Number.isInteger(index) && index >= 0 && index < count) return true
     const { place } = this.#column
     misuse(
-      this.#view,
+      this.#source.view,
       place,
       FULL_TEXTS && [`${place} has no index ${index}: its length is ${this.length}.`, 'Check `length` first.'],
     )

@@ -250,14 +250,29 @@ export class Simulation {
 
   #lockUnpredicted(): void {
     const { tables } = this.world
+    const isByOwner = this.game.predict === 'own' && !this.game.attachments
     for (let index = 0; index < tables.length; index++) {
       const table = tables[index] as Table
-      const count = table.type.grid !== undefined ? 0 : table.count
-      for (let row = 0; row < count; row++) {
+      if (table.type.grid !== undefined) continue
+      if (isByOwner) this.#lockByOwner(table)
+      for (let row = 0; !isByOwner && row < table.count; row++) {
         const view = table.viewAt(row)
         const isFree = this.predicts(view) || this.game.attachments?.isWritable(view, this.seat)
         view.locked = isFree ? UNLOCKED : LOCKED_NOT_PREDICTED
       }
+    }
+  }
+
+  /** Makes no objects for the entities of others, most of which no step ever reads. */
+  #lockByOwner(table: Table): void {
+    const { type, views, count } = table
+    const { ints } = this.world
+    const { seat } = this
+    const owners = type.base + COLUMN_OWNER * type.rows
+    table.objects.newLock = LOCKED_NOT_PREDICTED
+    for (let row = 0; row < count; row++) {
+      if (ints[owners + row] === seat && seat !== 0) table.viewAt(row).locked = UNLOCKED
+      else if (row < views.length && views[row] !== undefined) (views[row] as View).locked = LOCKED_NOT_PREDICTED
     }
   }
 

@@ -4,9 +4,9 @@
  * and the support's place from the support's timeline.
  */
 import { COLUMN_ID, type CompiledEntity, HEADER_COUNTS } from '../game/compiled-game.ts'
-import { findRow } from '../world/entity-rows.ts'
+import { equalRun, findRow } from '../world/entity-rows.ts'
 import { FRACTION_ONE, lerpRow } from '../world/interpolation.ts'
-import type { Table, View, World } from '../world/world.ts'
+import type { View, World } from '../world/world.ts'
 
 /** The entity is drawn at the view stamp, between two snapshots. */
 export const INTERPOLATED = 0
@@ -87,18 +87,33 @@ export function sampleRow(
  * The entities of two times can be more than a table holds. Returns how many a frame must leave out. It takes those with
  * the lowest ids that are gone in the present.
  */
-export function surplusOf(past: Table, present: World, predicts: (entity: View, present: World) => boolean): number {
-  const { index, max, base } = past.type
+export function surplusOf(
+  type: CompiledEntity,
+  seen: World,
+  present: World,
+  predicts: (entity: View, present: World) => boolean,
+): number {
+  const { index, max, base } = type
+  const past = seen.table(index)
   const now = present.table(index)
   let surplus = past.count - max
   if (surplus + now.count <= 0) return 0
-  for (let row = 0; row < now.count; row++)
-    if (
-      past.rowOf(present.ints[base + COLUMN_ID * past.type.rows + row] ?? 0) < 0 &&
-      predicts(now.viewAt(row), present)
-    )
-      surplus++
-  for (let row = 0; row < past.count && surplus > 0; row++)
-    if (now.rowOf(past.viewAt(row).id) < 0 && predicts(past.viewAt(row), present)) surplus--
-  return surplus
+  const ids = base + COLUMN_ID * type.rows
+  const pastIds = seen.ints
+  const nowIds = present.ints
+  let gone = 0
+  for (let rowPast = 0, rowNow = 0, countPast = past.count, countNow = now.count; ;) {
+    const run = equalRun(pastIds, ids + rowPast, nowIds, ids + rowNow, Math.min(countPast - rowPast, countNow - rowNow))
+    rowPast += run
+    rowNow += run
+    if (rowPast === countPast && rowNow === countNow) break
+    const isNew =
+      rowPast === countPast ||
+      (rowNow < countNow && (nowIds[ids + rowNow] as number) < (pastIds[ids + rowPast] as number))
+    if (isNew && predicts(now.viewAt(rowNow), present)) surplus++
+    if (!isNew && predicts(past.viewAt(rowPast), present)) gone++
+    if (isNew) rowNow++
+    else rowPast++
+  }
+  return Math.max(Math.min(surplus, 0), surplus - gone)
 }

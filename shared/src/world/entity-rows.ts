@@ -26,6 +26,32 @@ export function copyRow(type: CompiledEntity, from: Int32Array, row: number, out
   for (let at = base, end = base + columns * rows; at < end; at += rows) out[at + to] = from[at + row] as number
 }
 
+/** Like `copyRow`, for `count` rows. It goes column by column, which is several times quicker. */
+export function copyRows(
+  type: CompiledEntity,
+  from: Int32Array,
+  row: number,
+  out: Int32Array,
+  to: number,
+  count: number,
+): void {
+  const { base, columns, rows } = type
+  for (let at = base, end = base + columns * rows; at < end; at += rows) copyInts(from, at + row, out, at + to, count)
+}
+
+/** Within one array, the spans may overlap. */
+export function copyInts(from: Int32Array, start: number, out: Int32Array, to: number, count: number): void {
+  if (from !== out) for (let n = 0; n < count; n++) out[to + n] = from[start + n] as number
+  else if (start !== to) out.copyWithin(to, start, start + count)
+}
+
+/** How many integers are equal from `a[atA]` and `b[atB]` on, up to `limit`. */
+export function equalRun(a: Int32Array, atA: number, b: Int32Array, atB: number, limit: number): number {
+  let n = 0
+  while (n < limit && a[atA + n] === b[atB + n]) n++
+  return n
+}
+
 /** Copies the first `count` rows that `list` names to the top of the table in `out`. */
 export function gatherRows(
   type: CompiledEntity,

@@ -41,6 +41,8 @@ const SPARE_ROWS = 512
 export class EntityViewCache {
   /** By row. Undefined where no object was asked for yet. */
   readonly views: (View | undefined)[] = []
+  /** If set, new objects get this lock instead of the world's. */
+  newLock: number | undefined
   readonly #world: ViewHost
   readonly #type: CompiledEntity
   readonly #viewClass: ViewClass
@@ -63,7 +65,7 @@ export class EntityViewCache {
   /** Gives a row its object. */
   make(row: number): View {
     const view = bringBack(this.#lost, this.#world, this.#type, row) ?? new this.#viewClass(this.#world, row)
-    view.locked = this.#world.viewsLocked
+    view.locked = this.newLock ?? this.#world.viewsLocked
     this.#put(view)
     return view
   }

@@ -13,8 +13,8 @@ import {
   HEADER_COUNTS,
   HEADER_TICK,
 } from '../game/compiled-game.ts'
-import { tablesBase } from './copy-and-compare.ts'
-import { clearRows, copyRow, teleportsOf } from './entity-rows.ts'
+import { isCopiedWhole, tablesBase } from './copy-and-compare.ts'
+import { clearRows, copyRow, copyRows, equalRun, teleportsOf } from './entity-rows.ts'
 import { type Lifetimes, lifetimeWindow, movedRaw } from './lifetimes.ts'
 import type { World } from './world.ts'
 
@@ -82,6 +82,32 @@ export function lerpRow(
   }
 }
 
+/** Turns `count` copies of `a`'s rows into what `lerpRow` gives. A value that stands still costs one comparison. */
+function lerpCopiedRows(
+  type: CompiledEntity,
+  a: Int32Array,
+  rowA: number,
+  b: Int32Array,
+  rowB: number,
+  fraction: number,
+  out: Int32Array,
+  to: number,
+  count: number,
+): void {
+  const { fields, timers } = type
+  for (let n = 0; timers && n < count; n++) timers.interpolate(a, rowA + n, b, rowB + n, fraction, out, to + n)
+  for (let i = 0; fraction !== 0 && a !== b && i < fields.length; i++) {
+    const { field, offset } = fields[i] as CompiledField
+    if (!field.smooth) continue
+    for (let n = 0; n < count; n++) {
+      const from = a[offset + rowA + n] as number
+      const end = b[offset + rowB + n] as number
+      if (from !== end && teleportsOf(type, a, rowA + n) === teleportsOf(type, b, rowB + n))
+        out[offset + to + n] = lerpRaw(field, from, end, fraction)
+    }
+  }
+}
+
 /**
  * Like `lerpRow`, for an entity that is in `row` of only `b` (`isSpawn`) or of only `a`. It moves between that row and
  * its spawn or despawn, and stands still if those are unknown. Returns false if it does not exist at this moment.
@@ -136,7 +162,7 @@ function copyPartialRow(
   type.timers?.interpolate(from, row, b, -1, isSpawn ? 0 : fraction, out, to)
 }
 
-/** Does for one type what `interpolate` does, and returns the number of rows. */
+/** Does for one type what `interpolate` does, and returns the number of rows. With `hasA`, `out` starts as a copy of `a`. */
 export function mergeTable(
   type: CompiledEntity,
   a: Int32Array,
@@ -145,6 +171,7 @@ export function mergeTable(
   out: Int32Array,
   lifetimes?: Lifetimes,
   showsSpawns = true,
+  hasA = false,
 ): number {
   const ids = type.base + COLUMN_ID * type.rows
   const countA = a[HEADER_COUNTS + type.index] ?? 0
@@ -155,8 +182,16 @@ export function mergeTable(
   while ((rowA < countA || rowB < countB) && to <= type.max) {
     const idA = rowA < countA ? (a[ids + rowA] ?? 0) : NO_MORE
     const idB = rowB < countB ? (b[ids + rowB] ?? 0) : NO_MORE
-    if (idA === idB) lerpRow(type, a, rowA++, b, rowB++, fraction, out, to++)
-    else {
+    if (idA === idB) {
+      const limit = Math.min(countA - rowA, countB - rowB, type.rows - to)
+      const run = a === b ? limit : 1 + equalRun(a, ids + rowA + 1, b, ids + rowB + 1, limit - 1)
+      // The rows from `to` on have not been written yet.
+      copyRows(type, hasA && to <= rowA ? out : a, rowA, out, to, run)
+      lerpCopiedRows(type, a, rowA, b, rowB, fraction, out, to, run)
+      rowA += run
+      rowB += run
+      to += run
+    } else {
       const isSpawn = idB < idA
       const row = isSpawn ? rowB++ : rowA++
       if ((showsSpawns || !isSpawn) && lerpPartialRow(type, a, b, isSpawn, row, fraction, out, to, lifetimes)) to++
@@ -176,6 +211,8 @@ export function mergeTable(
  */
 export function interpolate(game: CompiledGame, a: Int32Array, b: Int32Array, fraction: number, out: World): void {
   const { ints } = out
+  const isWhole = isCopiedWhole(game, a)
+  if (isWhole) ints.set(a)
   for (let at = 0; at < HEADER_COUNTS; at++) ints[at] = a[at] ?? 0
   const tables = tablesBase(game)
   for (let at = game.seatBase; at < tables; at++) ints[at] = a[at] ?? 0
@@ -183,7 +220,7 @@ export function interpolate(game: CompiledGame, a: Int32Array, b: Int32Array, fr
     const type = game.entities[index]
     if (type === undefined) continue
     const before = ints[HEADER_COUNTS + index] ?? 0
-    const rows = mergeTable(type, a, b, fraction, ints, out.lifetimes)
+    const rows = mergeTable(type, a, b, fraction, ints, out.lifetimes, true, isWhole)
     ints[HEADER_COUNTS + index] = rows
     clearRows(type, ints, rows, before)
   }

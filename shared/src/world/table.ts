@@ -16,7 +16,7 @@ import {
 } from '../game/compiled-game.ts'
 import { findRow } from './entity-rows.ts'
 import type { View, ViewClass } from './entity-view.ts'
-import { EntityViewCache, type Memory } from './entity-view-cache.ts'
+import { EntityViewCache } from './entity-view-cache.ts'
 import { CIRCLE, RadiusQuery } from './radius-query.ts'
 import { spatialHashOf } from './spatial-hash.ts'
 
@@ -88,13 +88,8 @@ export class Table implements Iterable<View> {
 
   /** Call this before a new entity takes the row of a despawned entity. */
   reuseRow(row: number): void {
-    this.detachView(row, this.#world)
+    this.objects.release(row, this.#world.ints)
     this.reusedRows.push(row)
-  }
-
-  /** Takes the object from a row. From now on, it has the values that the row has in `old`. */
-  detachView(row: number, old: Memory): View {
-    return this.objects.release(row, old.ints)
   }
 
   get(id: number): View | undefined {
@@ -158,7 +153,7 @@ export class Table implements Iterable<View> {
   }
 
   [Symbol.iterator](): Iterator<View> {
-    return new TableIterator(this)
+    return new TableIterator(this, this.#world.ints)
   }
 }
 if (FULL_TEXTS) actAsArray(Table.prototype)
@@ -171,18 +166,25 @@ class TableIterator implements Iterator<View> {
   readonly #table: Table
   readonly #count: number
   readonly #reused: number
+  readonly #ints: Int32Array
+  readonly #flags: number
 
-  constructor(table: Table) {
+  constructor(table: Table, ints: Int32Array) {
+    const { type } = table
     this.#table = table
     this.#count = table.count
     this.#reused = table.reusedRows.length
+    this.#ints = ints
+    this.#flags = type.base + COLUMN_FLAGS * type.rows
   }
 
   next(): IteratorResult<View> {
+    const table = this.#table
     while (this.#row < this.#count) {
       const row = this.#row++
-      if (!this.#table.isListed(row, this.#reused)) continue
-      this.value = this.#table.viewAt(row)
+      if (((this.#ints[this.#flags + row] as number) & FLAG_DEAD) !== 0) continue
+      if (table.reusedRows.length > this.#reused && !table.isListed(row, this.#reused)) continue
+      this.value = table.viewAt(row)
       return this as IteratorResult<View>
     }
     this.done = true

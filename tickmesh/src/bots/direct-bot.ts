@@ -78,7 +78,7 @@ export class DirectBot<S extends Shape> {
     const { seat } = welcome
     const room = new BotRoomView(welcome, view, this.#setting)
     const input = new BotInput(world.game)
-    const frame = { ...world.byName, find: (id: number) => world.find(id) } as unknown as FrameView<S>
+    const frame = view.frame as unknown as FrameView<S>
     // The ticks of a group run at the same time, so the clock would stand still and then jump.
     const seconds = () => (world.tick - welcome.tick - 1) / welcome.tickRate
     const played = room as unknown as PlayedRoom<S>

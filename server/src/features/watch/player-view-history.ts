@@ -298,7 +298,7 @@ export class PlayerViewHistory implements EventSource {
     const { ints } = this.world
     const seenCount = seen[HEADER_COUNTS + index] ?? 0
     const presentCount = present[HEADER_COUNTS + index] ?? 0
-    let surplus = type.grid !== undefined ? 0 : surplusOf(this.#seen.table(index), this.#present, this.#predicts)
+    let surplus = type.grid !== undefined ? 0 : surplusOf(type, this.#seen, this.#present, this.#predicts)
     let to = 0
     for (let old = 0, now = 0; (old < seenCount || now < presentCount) && to < type.max;) {
       const order =

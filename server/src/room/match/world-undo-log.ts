@@ -153,7 +153,7 @@ export class WorldUndoLog implements WorldUndo {
     // The call has spawned the entity of this object, or has only asked for it. Then the id is the same.
     const now = table.views[row]
     if (now !== undefined && now !== view && now.id !== this.#ints[this.#length - columns + COLUMN_ID])
-      table.detachView(row, world).locked = LOCKED_GONE
+      table.objects.release(row, world.ints).locked = LOCKED_GONE
     for (let column = columns - 1; column >= 0; column--) world.ints[base + column * rows + row] = this.#pop()
     if (view !== undefined && view !== now) table.objects.putBack(view, row)
     table.places?.discard()

@@ -8,13 +8,13 @@ import {
   type CompiledEntity,
   type CompiledField,
   type CompiledGame,
-  clearRows,
   FRACTION_ONE,
   HEADER_COUNTS,
   LOCKED_SHOWN,
   makePastWorld,
   predictsAll,
   tablesBase,
+  type View,
   World,
   worldAtStamp,
 } from '@tickmesh/shared/internal'
@@ -22,6 +22,7 @@ import type { Interest } from '../../interest/interest.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { EntityTableMerger } from './entity-table-merger.ts'
+import { copyShownTable, type SharedBotTables, sharedBotTablesOf } from './shared-bot-tables.ts'
 
 /** Higher than any entity's id. */
 const NO_MORE = 0x7fff_ffff
@@ -34,7 +35,10 @@ interface Scratch {
 const scratches = new WeakMap<CompiledGame, Scratch>()
 
 export class BotView {
+  /** Lacks the entities of shared tables. */
   readonly world: World
+  /** What `play` gets as `view`: the tables by name, and `find`. */
+  readonly frame: Record<string, unknown>
   /** The view stamp by which the bot's shots are judged. `older` is -1 if the bot sees the present. */
   readonly stamp = { older: -1, newer: -1, fraction: 0 }
   readonly #match: Match
@@ -45,6 +49,9 @@ export class BotView {
   readonly #secrets: readonly (readonly CompiledField[])[]
   /** For each type: 1 if its table has just the entities of the stamp's two snapshots. Then only smooth fields change. */
   readonly #isPlayback: Uint8Array
+  readonly #shared: SharedBotTables | undefined
+  /** For each type: 1 while the bot sees the room's shared table. Once it owns such an entity, it gets its own for good. */
+  readonly #isShared: Uint8Array
 
   constructor(match: Match, player: ServerPlayer, interest: Interest | undefined) {
     const { game, sim } = match
@@ -61,6 +68,18 @@ export class BotView {
       plan: new EntityTableMerger(game),
     }
     scratches.set(game, this.#scratch)
+    this.frame = { ...this.world.byName, find: (id: number) => this.world.find(id) ?? this.#findShared(id) }
+    this.#isShared = new Uint8Array(game.entities.length)
+    this.#shared = interest === undefined ? sharedBotTablesOf(match) : undefined
+    for (const { name, index } of this.#shared?.types ?? []) {
+      this.frame[name] = this.#shared?.world.table(index)
+      this.#isShared[index] = 1
+    }
+  }
+
+  #findShared(id: number): View | undefined {
+    const view = this.#shared?.world.find(id)
+    return view?._type && this.#isShared[view._type.index] === 1 ? view : undefined
   }
 
   get team(): number {
@@ -81,6 +100,7 @@ export class BotView {
     const { game, tick } = this.#match
     const { world, stamp } = this
     const { older, newer } = stamp
+    this.#shared?.update(this.#player.snapshots.firstTick)
     const hasPast = this.#findPast()
     if (!hasPast || predictsAll(game)) this.#setStamp(-1, -1, 0)
     if (!hasPast) return false
@@ -128,12 +148,15 @@ export class BotView {
   }
 
   #updateTable(type: CompiledEntity): void {
+    if (this.#isShared[type.index] === 1) {
+      if (!this.#shared?.differsFor(this.#player.seat, type)) return
+      this.#isShared[type.index] = 0
+      this.frame[type.name] = this.world.table(type.index)
+    }
     const { plan } = this.#scratch
     const source = this.#onlySource(type)
     if (source !== undefined) {
-      copyTable(type, source, this.world)
-      for (let row = 0; type.timers !== undefined && row < (source[HEADER_COUNTS + type.index] as number); row++)
-        type.timers.interpolate(source, row, source, row, 0, this.world.ints, row)
+      copyShownTable(type, source, this.world)
       this.#hideSecrets(type)
       this.#isPlayback[type.index] = 0
       return
@@ -237,20 +260,6 @@ export class BotView {
     }
     return holds
   }
-}
-
-function copyTable(type: CompiledEntity, from: Int32Array, world: World): void {
-  const { ints } = world
-  const { base, rows, columns, index } = type
-  const count = from[HEADER_COUNTS + index] as number
-  const before = ints[HEADER_COUNTS + index] as number
-  // The chunks of a grid keep their rows, and only their fields change.
-  const keepsRows = type.grid !== undefined && count === before
-  if (!keepsRows) world.table(index).objects.follow(ints, from, before)
-  for (let column = keepsRows ? columns - type.fields.length : 0; column < columns; column++)
-    for (let at = base + column * rows, end = at + count; at < end; at++) ints[at] = from[at] as number
-  clearRows(type, ints, count, before)
-  ints[HEADER_COUNTS + index] = count
 }
 
 function ownsAny(seat: number, type: CompiledEntity, ints: Int32Array): boolean {

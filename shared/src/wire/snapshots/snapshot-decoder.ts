@@ -13,7 +13,7 @@ import { assert } from '../../errors/error.ts'
 import type { CompiledGame } from '../../game/compiled-game.ts'
 import { FLAG_ASLEEP, HEADER_COUNTS, HEADER_NEXT_ID, HEADER_SEED, HEADER_TICK } from '../../game/compiled-game.ts'
 import { copyWorld } from '../../world/copy-and-compare.ts'
-import { clearRows } from '../../world/entity-rows.ts'
+import { clearRows, copyInts } from '../../world/entity-rows.ts'
 import type { EventLog } from '../../world/event-log.ts'
 import { seatOfKey } from '../../world/spawn-key.ts'
 import { FIRST_KEYED_ID } from '../../world/world.ts'
@@ -266,22 +266,28 @@ export class SnapshotDecoder {
     let c = 0
     let previousOwner = 0
     let previousDiffers = 0
-    for (let row = 0; row < count; row++) {
+    for (let h = 0; h < plan.hidden.length; h++) {
+      const offset = plan.hidden[h]?.offset ?? 0
+      out.fill(plan.hidden[h]?.initial ?? 0, offset, offset + count)
+    }
+    for (let row = 0; row < count;) {
       const from = kept[k] ?? 0
       const oldId = k < keptCount && baseline !== undefined ? (baseline[plan.ids + from] ?? 0) : Infinity
       const newId = c < cameCount ? (came[c] ?? 0) : Infinity
       if (oldId === newId || decoder.overrun > READ_AHEAD) return false
-      for (let h = 0; h < plan.hidden.length; h++)
-        out[(plan.hidden[h]?.offset ?? 0) + row] = plan.hidden[h]?.initial ?? 0
       if (oldId < newId && baseline !== undefined) {
-        k++
-        previousDiffers = this.#readRow(age, plan, baseline, from, out, row, previousDiffers)
+        let run = 1
+        while (k + run < keptCount && kept[k + run] === from + run && (baseline[plan.ids + from + run] ?? 0) < newId)
+          run++
+        previousDiffers = this.#readRun(age, plan, baseline, from, out, row, run, previousDiffers)
         if (previousDiffers < 0) return false
+        k += run
+        row += run
       } else {
         c++
         out[plan.ids + row] = newId
         if (!this.#readFresh(plan, out, row, previousOwner)) return false
-        previousOwner = out[plan.owners + row] ?? 0
+        previousOwner = out[plan.owners + row++] ?? 0
       }
     }
     return true
@@ -340,9 +346,45 @@ export class SnapshotDecoder {
   }
 
   /**
-   * Decodes an entity that the baseline already contains. Returns 1 if it differs from its prediction, 0 if not, and -1
-   * if the data is invalid.
+   * Decodes `count` entities that follow each other in the baseline, too. Returns 1 if the last one differs from its
+   * prediction, 0 if not, and -1 if the data is invalid. They are copied first, so one that is as predicted costs one bit.
    */
+  #readRun(
+    age: number,
+    plan: TypePlan,
+    baseline: Int32Array,
+    from: number,
+    out: Int32Array,
+    row: number,
+    count: number,
+    previousDiffers: number,
+  ): number {
+    const decoder = this.#decoder
+    const table = this.#table
+    const { fields } = plan
+    copyInts(baseline, plan.ids + from, out, plan.ids + row, count)
+    copyInts(baseline, plan.owners + from, out, plan.owners + row, count)
+    copyInts(baseline, plan.flags + from, out, plan.flags + row, count)
+    const byMotion = this.motionTypes[plan.index] === 1
+    for (let i = 0; !byMotion && i < fields.length; i++) {
+      const { offset } = fields[i] as FieldPlan
+      copyInts(this.#predicted, offset + from, out, offset + row, count)
+    }
+    const stirredSeats = this.#timeline?.stirred
+    let differs = previousDiffers
+    for (let n = 0; n < count; n++) {
+      const stirred = (stirredSeats?.[baseline[plan.owners + from + n] ?? 0] ?? 0) * 2
+      differs = decoder.decodeBit(table, age + plan.differs + stirred + differs)
+      if (differs === 1 && !this.#readRow(age, plan, baseline, from + n, out, row + n, stirred)) return -1
+      for (let i = 0; byMotion && differs === 0 && i < fields.length; i++) {
+        const field = fields[i] as FieldPlan
+        out[field.offset + row + n] = this.#expected(plan, field, baseline, from + n, out, row + n)
+      }
+    }
+    return differs
+  }
+
+  /** Decodes an entity that differs from its prediction. Returns false if the data is invalid. */
   #readRow(
     age: number,
     plan: TypePlan,
@@ -350,24 +392,12 @@ export class SnapshotDecoder {
     from: number,
     out: Int32Array,
     row: number,
-    previousDiffers: number,
-  ): number {
+    stirred: number,
+  ): boolean {
     const decoder = this.#decoder
     const table = this.#table
     const { fields } = plan
-    const oldOwner = baseline[plan.owners + from] ?? 0
-    const stirred = (this.#timeline?.stirred[oldOwner] ?? 0) * 2
-    out[plan.ids + row] = baseline[plan.ids + from] ?? 0
-    out[plan.owners + row] = oldOwner
-    out[plan.flags + row] = baseline[plan.flags + from] ?? 0
-    if (decoder.decodeBit(table, age + plan.differs + stirred + previousDiffers) === 0) {
-      for (let i = 0; i < fields.length; i++) {
-        const field = fields[i]
-        if (field !== undefined) out[field.offset + row] = this.#expected(plan, field, baseline, from, out, row)
-      }
-      return 0
-    }
-    if (decoder.decodeBit(table, age + plan.meta) === 1 && !this.#readMeta(age, plan, out, row)) return -1
+    if (decoder.decodeBit(table, age + plan.meta) === 1 && !this.#readMeta(age, plan, out, row)) return false
     let previous = 0
     for (let i = 0; i < fields.length; i++) {
       const field = fields[i]
@@ -379,14 +409,14 @@ export class SnapshotDecoder {
         if (!inRange(field, value)) {
           // The data need not be damaged: if the `motion` function gives another result here than on the server, the
           // sent difference leads to a wrong value.
-          if (this.motionTypes[plan.index] === 0) return -1
+          if (this.motionTypes[plan.index] === 0) return false
           this.#outOfRange = true
           value = field.initial
         }
       }
       out[field.offset + row] = value
     }
-    return 1
+    return true
   }
 
   #readMeta(age: number, plan: TypePlan, out: Int32Array, row: number): boolean {
