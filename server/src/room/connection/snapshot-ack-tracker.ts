@@ -16,7 +16,7 @@ export const FULL = -1
 
 interface Arrival {
   readonly receivedAtMs: number
-  readonly isArrivalExact: boolean
+  readonly timing: { readonly isArrivalExact: boolean }
   readonly suspicion: { readonly followsStall: boolean }
 }
 
@@ -83,7 +83,7 @@ export class SnapshotAckTracker {
   }
 
   /** Learns which snapshot the client has. Returns by how many ticks it is too new: above 0, it was never sent. */
-  acknowledge(head: InputMessageHead, { receivedAtMs, isArrivalExact, suspicion }: Arrival, ordered: boolean): number {
+  acknowledge(head: InputMessageHead, { receivedAtMs, timing, suspicion }: Arrival, ordered: boolean): number {
     const { ackTick } = head
     this.prior.onDecoded(ackTick)
     if (ackTick <= this.ackTick || ackTick <= (this.fragments?.newestTick ?? -1)) return 0
@@ -98,7 +98,7 @@ export class SnapshotAckTracker {
     if (!ordered)
       this.quality.onAcknowledged(receivedAtMs, this.ackTick < 0 ? 0 : this.sent.countBetween(this.ackTick, ackTick))
     this.ackTick = ackTick
-    if (!isArrivalExact || suspicion.followsStall) return 0
+    if (!timing.isArrivalExact || suspicion.followsStall) return 0
     this.rtt.add(rttMs)
     if (receivedAtMs >= this.qualityDueMs) {
       this.qualityDueMs = receivedAtMs + QUALITY_EVERY_MS

@@ -30,6 +30,11 @@ const MAX_HOLD_MS = 4_000
 /** Above this tick rate, clients never repeat a message. The server then cannot tell stalled snapshots from lost ones. */
 const MAX_REPEATING_RATE = 125
 
+interface InputTiming extends ViewTiming {
+  /** False if the message may have arrived before `receivedAtMs`. It then measures neither lead nor round trip. */
+  isArrivalExact: boolean
+}
+
 interface Schedule {
   readonly batchTicks: number
   dueMs(tick: number): number
@@ -41,11 +46,9 @@ export class PlayerInput {
   readonly suspicion: CheatSuspicionCounters
   /** Which moment of the match the player's screen showed at each input. */
   readonly stamps: ViewStampValidator
-  readonly timing: ViewTiming = { lagMs: 0, marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0 }
+  readonly timing: InputTiming = { lagMs: 0, marginMs: 0, rttMs: 0, jitterMs: 0, delayMs: 0, isArrivalExact: true }
   /** When the message has arrived. Set this before `receive`: as an argument, a fraction would allocate memory. */
   receivedAtMs = 0
-  /** False if the message may have arrived earlier than that. It then measures neither the lead nor the round trip. */
-  isArrivalExact = true
   /** True once the player has sent a usable input, or has acknowledged a snapshot by a ping. */
   hasPlayed = false
   /** True if the client has confirmed a pause, and so has sent its last input. */
@@ -128,7 +131,7 @@ export class PlayerInput {
       head.holds = false
       this.wait?.onDatagram(head, newestBefore)
     }
-    buffer.onReceived(head, newestBefore, schedule.batchTicks, ordered, this.isArrivalExact)
+    buffer.onReceived(head, newestBefore, schedule.batchTicks, ordered, this.timing.isArrivalExact)
     return true
   }
 
@@ -158,7 +161,7 @@ export class PlayerInput {
     if (head.newestTick !== this.receivedTick) {
       this.receivedTick = head.newestTick
       this.firstReceivedAtMs = this.receivedAtMs
-      this.isReported = !this.isArrivalExact
+      this.isReported = !timing.isArrivalExact
     } else if (head.ackHoldMs > 0 || head.ackTick === snapshots.ackTick) {
       // Otherwise the copy only acknowledges a snapshot, because the client has no new input.
       snapshots.quality.onRepeat(this.receivedAtMs)
