@@ -44,6 +44,7 @@ import { MatchRecordingFiles } from './operations/match-recording-files.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { checkRuntime } from './platform/detect-js-runtime.ts'
+import { eventLoopWait } from './platform/event-loop-wait.ts'
 import { announceHangLimit, checkHangMs, DEFAULT_HANG_MS } from './platform/hang-limit.ts'
 import { VERSION } from './platform/version.ts'
 import { limitHangs } from './platform/watchdog.ts'
@@ -245,7 +246,7 @@ async function openRooms<S extends Shape>(
     ...(files === undefined ? {} : { record: (room: string) => files.record(room, new Date()) }),
     ...outsideWorld(),
     ...headroom,
-    timer: new RealTickTimer(),
+    timer: new RealTickTimer({ loadWait: eventLoopWait }),
     saves: database?.saves,
     outboxFile: outbox?.file,
     rewindsRooms: true,

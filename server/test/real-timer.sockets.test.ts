@@ -1,5 +1,8 @@
 /** Tests the timer of the tick loop with Node's own timers. Only its accuracy is tested in virtual time. */
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { eventLoopWait } from '../src/platform/event-loop-wait.ts'
 import { RealTickTimer } from '../src/real-timer.ts'
 
 const wake = (timer: RealTickTimer, timeMs: number): Promise<number> =>
@@ -32,7 +35,7 @@ function useLateTimeouts(): void {
 
 describe('the real tick timer', () => {
   it('is never early', async () => {
-    const timer = new RealTickTimer({ maxShare: 1 })
+    const timer = new RealTickTimer({ maxShare: 1, loadWait: eventLoopWait })
     for (const aheadMs of AHEAD_MS) {
       const timeMs = timer.nowMs() + aheadMs
       expect(await wake(timer, timeMs)).toBeGreaterThanOrEqual(timeMs)
@@ -46,6 +49,19 @@ describe('the real tick timer', () => {
       const timeMs = timer.nowMs() + aheadMs
       expect(Math.abs((await wake(timer, timeMs)) - timeMs)).toBeLessThan(0.1)
     }
+  })
+
+  it.each([
+    ['takes one long nap if no socket gets ready', 1, 0],
+    ['takes short naps once a socket has ended the long one', 0.1, 3],
+  ])('%s', async (_name, sleptShare, shortNaps) => {
+    useLateTimeouts()
+    const sleep = vi.mocked(Atomics.wait).getMockImplementation()
+    const wait = vi.fn((ms: number) => void sleep?.(new BigInt64Array(), 0, 0n, ms * sleptShare))
+    const timer = new RealTickTimer({ loadWait: () => wait })
+    const timeMs = timer.nowMs() + 10.1
+    expect(Math.abs((await wake(timer, timeMs)) - timeMs)).toBeLessThan(0.1)
+    expect([wait.mock.calls.length, vi.mocked(Atomics.wait).mock.calls.length]).toEqual([1, shortNaps])
   })
 
   it('also works without naps, and calls back soon for a past time, but not from inside the call', async () => {
@@ -79,6 +95,26 @@ describe('the real tick timer', () => {
     await wake(timer, timer.nowMs() + 12)
     expect(woken).toBe(0)
   })
+})
+
+it.runIf(process.platform === 'linux')('a long nap lasts its time, but ends when a socket is ready', async () => {
+  const wait = eventLoopWait()
+  const server = createServer((socket) => socket.resume()).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1')
+  onTestFinished(() => void [client.destroy(), server.close()])
+  await Promise.all([once(server, 'connection'), once(client, 'connect')])
+  // Other sockets of the test's process may end a wait, too.
+  for (let sleptMs = 0; sleptMs < 2;) {
+    await new Promise((resolve) => setImmediate(resolve))
+    const startMs = performance.now()
+    wait?.(2)
+    sleptMs = performance.now() - startMs
+  }
+  client.write('x')
+  // If these waits lasted, the test would time out.
+  for (let n = 0; n < 100; n++) wait?.(999)
+  expect(wait).toBeDefined()
 })
 
 it('a wake-up that is far behind waits some turns of the event loop while clients connect, but not for ever', async () => {

@@ -2,7 +2,7 @@
  * Reads a TCP socket together with the time at which the kernel received the bytes (`SO_TIMESTAMPNS`). Node has no such
  * call, so this one goes to the C library through `node:ffi`. It allocates nothing, and an empty socket throws no error.
  */
-import { otherRuntime } from '../platform/detect-js-runtime.ts'
+import { withLinuxFfi } from '../platform/linux-ffi.ts'
 
 // These numbers and the layouts below are those of Linux on x64 and arm64, with glibc and with musl.
 const SOL_SOCKET = 1
@@ -29,24 +29,14 @@ const CONTROL_BYTES = 32
 const ON = Int32Array.of(1)
 
 function openLibc() {
-  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch) || otherRuntime() !== undefined) return
-  const { emitWarning } = process
-  // Node warns that the module is experimental, about which a game's author can do nothing.
-  process.emitWarning = () => {}
-  try {
-    const { dlopen, getRawPointer } = process.getBuiltinModule('node:ffi')
+  return withLinuxFfi(({ dlopen, getRawPointer }) => {
     const { lib, functions } = dlopen(null, {
       setsockopt: { arguments: ['i32', 'i32', 'i32', 'pointer', 'u32'], return: 'i32' },
       recvmsg: { arguments: ['i32', 'u64', 'i32'], return: 'i32' },
       clock_gettime: { arguments: ['i32', 'u64'], return: 'i32' },
     })
     return { ...functions, lib, getRawPointer }
-  } catch {
-    // Node was built or started without the module, or its permission model forbids it.
-    return undefined
-  } finally {
-    process.emitWarning = emitWarning
-  }
+  })
 }
 
 type Libc = NonNullable<ReturnType<typeof openLibc>>
