@@ -1,15 +1,21 @@
-/** A Colyseus server on its default transport. Clients name their room by the option `room`. */
+/** A Colyseus server on its default transport, or on uWebSockets.js. Clients name their room by the option `room`. */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { matchMaker, type Room, Server } from '@colyseus/core'
 import { WebSocketTransport } from '@colyseus/ws-transport'
-import type { StartedServer } from '../../src/load/messages.ts'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import type { StartedServer, Transport } from '../../src/load/messages.ts'
 
-export async function serveRoom(room: new () => Room): Promise<StartedServer> {
-  const http = createServer()
-  const server = new Server({ transport: new WebSocketTransport({ server: http }), greet: false })
+export async function serveRoom(room: new () => Room, library: Transport = 'ws'): Promise<StartedServer> {
+  const http = library === 'ws' ? createServer() : undefined
+  const transport = http
+    ? new WebSocketTransport({ server: http })
+    : new (await import('./colyseus-uws-transport.ts')).LoopbackUwsTransport()
+  const server = new Server({ transport, greet: false })
   server.define('game', room).filterBy(['room'])
-  await server.listen(0, '127.0.0.1')
+  const asked = http ? 0 : await freePort()
+  await server.listen(asked, '127.0.0.1')
+  const port = http ? (http.address() as AddressInfo).port : asked
   const { local } = matchMaker.stats
-  return { port: (http.address() as AddressInfo).port, counts: () => ({ rooms: local.roomCount, players: local.ccu }) }
+  return { port, counts: () => ({ rooms: local.roomCount, players: local.ccu }) }
 }

@@ -1,12 +1,12 @@
 /** The load game on Colyseus, as https://docs.colyseus.io/netcode/server-input describes it. */
 import { type Client, Room } from '@colyseus/core'
-import type { StartedServer } from '../../src/load/messages.ts'
+import type { StartedServer, Transport } from '../../src/load/messages.ts'
 import { RoomPhase, type TickMeter } from '../../src/load/tick-meter.ts'
 import { serveRoom } from './colyseus-listen.ts'
 import { GameState, MoveInput, PlayerState } from './colyseus-schema.ts'
 import { newPlayer, step } from './game.ts'
 
-export function start(hz: number, meter: TickMeter, statesHz: number): Promise<StartedServer> {
+export function start(hz: number, meter: TickMeter, statesHz: number, library?: Transport): Promise<StartedServer> {
   class GameRoom extends Room<{ state: InstanceType<typeof GameState>; input: InstanceType<typeof MoveInput> }> {
     override state = new GameState()
     override inputs = this.defineInput(MoveInput)
@@ -31,5 +31,5 @@ export function start(hz: number, meter: TickMeter, statesHz: number): Promise<S
     }
   }
 
-  return serveRoom(GameRoom)
+  return serveRoom(GameRoom, library)
 }

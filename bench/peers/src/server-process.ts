@@ -11,7 +11,7 @@ const servers = {
   'socket-io': () => import('./socket-io-server.ts'),
 }
 
-const { kind, hz, statesHz = hz } = setupFromParent<PeerSetup>()
+const { kind, hz, statesHz = hz, transport } = setupFromParent<PeerSetup>()
 const meter = new TickMeter(1000 / hz)
 const { start } = await servers[kind]()
-answerOrders(await start(hz, meter, statesHz), meter)
+answerOrders(await start(hz, meter, statesHz, transport), meter)

@@ -21,6 +21,7 @@ export const CONTENDER_IDS = [
   'tickmesh-ws',
   'tickmesh-uws',
   'colyseus',
+  'colyseus-uws',
   'socket-io',
   'nengi',
 ] as const
@@ -34,6 +35,8 @@ export interface PeerSetup {
   readonly hz: number
   /** The states in a second, if not each tick has one. */
   readonly statesHz?: number
+  /** Only Colyseus has a choice. */
+  readonly transport?: Transport
 }
 
 export interface Contender {
@@ -53,6 +56,7 @@ export function titleOf(id: ContenderId): string {
     'hand-written-uws': 'hand-written on uWebSockets.js',
     'tickmesh-uws': 'Tickmesh on uWebSockets.js',
     colyseus: `Colyseus ${peerVersion('@colyseus/core')}`,
+    'colyseus-uws': `Colyseus ${peerVersion('@colyseus/core')} on uWebSockets.js`,
     'socket-io': `socket.io ${peerVersion('socket.io')}`,
     nengi: `nengi ${peerVersion('nengi')}`,
   }[id]
@@ -69,9 +73,10 @@ export class Contenders {
 
   /** Throws if the contender cannot run on this machine. */
   async prepare(id: ContenderId): Promise<Contender> {
-    if (id === 'colyseus' || id === 'socket-io' || id === 'nengi') return this.peer(id)
     const transport = id.endsWith('-uws') ? 'uWebSockets.js' : 'ws'
     if (transport === 'uWebSockets.js') await loadNativeUws()
+    if (id === 'colyseus-uws') return this.peer('colyseus', transport)
+    if (id === 'colyseus' || id === 'socket-io' || id === 'nengi') return this.peer(id, transport)
     const script = await builtServer('load')
     if (id.startsWith('tickmesh')) return this.tickmesh(script, transport)
     const usesLinks = id === 'hand-written-links'
@@ -88,11 +93,11 @@ export class Contenders {
     }
   }
 
-  private async peer(kind: PeerId): Promise<Contender> {
+  private async peer(kind: PeerId, transport: Transport): Promise<Contender> {
     this.peers ??= buildPeers()
     const built = await this.peers
     const { connect }: { connect: Connect } = await import(new URL(`${kind}-client.js`, built).href)
-    return withOneClient(new URL('server-process.js', built), { kind, hz: this.hz }, connect)
+    return withOneClient(new URL('server-process.js', built), { kind, hz: this.hz, transport }, connect)
   }
 }
 

@@ -11,7 +11,7 @@ export function installPeers(): void {
   const lock = readFileSync(new URL('package-lock.json', PEERS_FOLDER), 'utf8')
   const stamp = new URL('node_modules/.installed-lock', PEERS_FOLDER)
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lock) return
-  progress('installing the other frameworks into bench/peers (about 50 MB, only the first time)')
+  progress('installing the other frameworks into bench/peers (about 170 MB, only the first time)')
   const { status } = spawnSync('npm', ['ci', '--ignore-scripts', '--loglevel=error'], {
     cwd: fileURLToPath(PEERS_FOLDER),
     stdio: ['ignore', 'ignore', 'inherit'],

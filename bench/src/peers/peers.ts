@@ -6,7 +6,8 @@
  * With `--workload`, it runs another game instead, in which all players have real clients: see `workloads/`.
  *
  * The defaults are 25 rooms, 3 seconds and 3 rounds; `--quick` is one round after 2 s of warm-up. `--only` takes some of
- * hand-written-ws, hand-written-links, tickmesh-ws, hand-written-uws, tickmesh-uws, colyseus, socket-io and nengi.
+ * hand-written-ws, hand-written-links, tickmesh-ws, hand-written-uws, tickmesh-uws, colyseus, colyseus-uws,
+ * socket-io and nengi.
  *
  * Each server is compiled, has a process of its own, and warms up until its compiler rests (`load/warm-up.ts`). Every
  * second round runs backwards. In each round, the players join over loopback, play for 3 to 11 s, until the compiler rests again,
@@ -29,7 +30,7 @@
  * - Hand-written: binary inputs, and in each tick one array of Float32 with all players for everyone.
  *   `hand-written-links` runs the same rooms over the socket code that Tickmesh uses on `ws`.
  * - Colyseus: its default transport, `defineInput`, `setFixedTimestep`, fields of 16 bits, a patch after each step, no
- *   rewinding. Its docs recommend uWebSockets.js for production. That transport is not measured: it installs from GitHub.
+ *   rewinding. `colyseus-uws` has the transport that its docs recommend for production, on our copy of uWebSockets.js.
  * - socket.io: the hand-written messages over WebSocket only, with the native add-ons of `ws` and the msgpack parser.
  * - nengi: Float32 fields, a channel for each room, no historian, one ping a second, and commands that leave at once.
  */

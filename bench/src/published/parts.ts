@@ -52,7 +52,8 @@ const PARTS = {
   handover: { command: 'handover --game idle --played 2', full: '--rooms 2000', quick: '--rooms 5' },
   'load-ws': { command: 'load --hz 20', full: '--pairs 4', quick: '--quick --rooms 1 --pairs 1' },
   libraries: {
-    command: 'peers --only hand-written-ws,hand-written-links,hand-written-uws,tickmesh-ws,tickmesh-uws',
+    command:
+      'peers --only hand-written-ws,hand-written-links,hand-written-uws,tickmesh-ws,tickmesh-uws,colyseus,colyseus-uws',
     full: '--rounds 3',
     quick: '--quick --rooms 3 --seconds 1',
   },

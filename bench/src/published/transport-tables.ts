@@ -6,6 +6,11 @@ import type { ProxyRound } from '../proxy/proxy.ts'
 import { ratiosText, spreadOf, spreadText, tableText } from './cells.ts'
 import type { Sources } from './sources.ts'
 
+/** The id of the same server on plain `ws`. */
+function onWs(id: string): string {
+  return id.startsWith('colyseus') ? 'colyseus' : id.replace(/-(uws|links)$/, '-ws')
+}
+
 export function librariesTable(sources: Sources): string {
   const [result] = sources.outputs('libraries')
   if (result === undefined) return 'No figures.'
@@ -21,7 +26,7 @@ export function librariesTable(sources: Sources): string {
     title,
     spreadText(spreadOf(micros(id)), 1),
     ratiosText(micros(id), micros('hand-written-ws')),
-    ratiosText(micros(id), micros(id.startsWith('tickmesh') ? 'tickmesh-ws' : 'hand-written-ws')),
+    ratiosText(micros(id), micros(onWs(id))),
     spreadText(spreadOf(values(id, 'rssMb'))),
   ])
   const headings = ['server', 'CPU, µs', 'hand-written on ws = 1', 'the same server on ws = 1', 'memory, MB']
