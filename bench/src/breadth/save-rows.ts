@@ -41,7 +41,7 @@ function changes(name: string, change?: (data: Data) => unknown): Row {
 function deliveries(name: string, isOnline: boolean): Row {
   return {
     name: `deliveries to ${name}: deliveries`,
-    sizes: [50, 500],
+    sizes: [30, 300],
     async measure(count) {
       const { hero, match } = characters(120, () => {})
       const join = () => match.join({ auth: 'ann' })

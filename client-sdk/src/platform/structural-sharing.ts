@@ -7,6 +7,8 @@ import { type AttributePatch, hasOwn, reshaped } from '@tickmesh/shared/internal
 
 type Attributes = Readonly<Record<string, unknown>>
 
+const ARRIVING = /* @__PURE__ */ Symbol()
+
 const isNested = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null
 
 /**
@@ -61,15 +63,26 @@ function afterPatch(before: unknown, patch: AttributePatch): Attributes | undefi
     after[key] = afterPatch(hasOwn(after, key) ? after[key] : undefined, inner)
     if (after[key] === undefined) return undefined
   }
+  return hasSameParts(before, after) ? before : after
+}
+
+function hasSameParts(before: Attributes, after: Attributes): boolean {
+  // `Object.keys` would make a string for each item.
+  if (Array.isArray(before) && Array.isArray(after))
+    return before.length === after.length && after.every((item, at) => item === before[at])
   const names = Object.keys(after)
-  const isSame = names.length === Object.keys(before).length && names.every((key) => after[key] === before[key])
-  return isSame ? before : after
+  return names.length === Object.keys(before).length && names.every((key) => after[key] === before[key])
 }
 
 /** An item that has moved in a list arrives anew. So the new items are compared with all that the list has lost. */
 function setItems(before: readonly unknown[], after: Record<string, unknown>, set: Attributes): void {
-  const kept = new Set(Object.values(Object.assign(after, set)))
-  const lost = before.filter((item) => !kept.has(item))
+  const keys = Object.keys(set)
+  if (keys.length === 0) return
+  for (const key of keys) after[key] = ARRIVING
+  // A patch keeps the order of the items that stay.
+  const staying = Object.values(after).filter((item) => item !== ARRIVING)
+  const lost: unknown[] = []
+  for (const [at, item] of before.entries()) if (item !== staying[at - lost.length]) lost.push(item)
   const items = shareUnchanged(lost, Object.values(set))
-  for (const [at, key] of Object.keys(set).entries()) after[key] = items[at]
+  for (const [at, key] of keys.entries()) after[key] = items[at]
 }

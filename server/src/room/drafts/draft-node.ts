@@ -108,7 +108,9 @@ export class DraftNode implements ProxyHandler<Target> {
 
   /** If the running edit makes this object from `before`: the only keys whose values may differ. Unlike `content`, it copies nothing. */
   keysChangedFrom(before: unknown): PropertyKey[] | undefined {
-    if (before !== this.#base || Array.isArray(before) || this.#isReordered) return undefined
+    if (before !== this.#base || this.#isReordered) return undefined
+    // A write to an array itself may move all its items.
+    if (this.#isWritten && Array.isArray(before)) return undefined
     if (this.#edit === undefined || this.#edit !== this.owner.edit) return undefined
     if (this.#touched !== undefined) return [...this.#touched]
     const keys: PropertyKey[] = []

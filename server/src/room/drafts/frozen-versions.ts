@@ -55,7 +55,7 @@ export function nextVersion<Data extends object>(
 
 function frozenDraft(making: Making, value: unknown, before: unknown, depth: number): unknown {
   const keys = nodeOf(value)?.keysChangedFrom(before)
-  if (keys !== undefined && isRecord(before) && isContainer(value) && areOrdinary(making.format, keys, before))
+  if (keys !== undefined && isContainer(before) && isContainer(value) && areOrdinary(making.format, keys, before))
     return withChanges(making, value, keys, before, depth - 1)
   return frozenPart(making, contentOf(value), before, depth)
 }
@@ -67,7 +67,7 @@ function areOrdinary(format: DataFormat, keys: PropertyKey[], before: Container)
   return !Object.hasOwn(before, '__proto__') && keys.every(isOrdinary)
 }
 
-/** Looks only at `keys`, so that a write to a large object costs one shallow copy. */
+/** Looks only at `keys`, so that a write to a large object, or into an item of a long array, costs one shallow copy. */
 function withChanges(making: Making, draft: Container, keys: string[], before: Container, depth: number): unknown {
   const changed = keys.flatMap((key) => {
     const [given, was] = [own(draft, key), own(before, key)]
@@ -75,6 +75,11 @@ function withChanges(making: Making, draft: Container, keys: string[], before: C
     return value === was ? [] : { key, value }
   })
   if (changed.length === 0) return before
+  if (Array.isArray(before)) {
+    const items: unknown[] = [...before]
+    for (const { key, value } of changed) items[Number(key)] = value
+    return Object.freeze(items)
+  }
   const oldKeys = Object.keys(before)
   const after: Container = {}
   for (const key of oldKeys) after[key] = before[key]

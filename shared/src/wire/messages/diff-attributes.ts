@@ -100,7 +100,7 @@ function diffInside(was: unknown, now: unknown, nesting: number, style: Style): 
 
 function diffParts(was: unknown, now: unknown, nesting: number, style: Style): Difference {
   if (isObject(was) && isObject(now)) return diffObject(was, now, nesting, style)
-  return Array.isArray(was) && Array.isArray(now) ? diffList(was, now, nesting, style) : 'whole'
+  return Array.isArray(was) && Array.isArray(now) ? diffList([...was], [...now], nesting, style) : 'whole'
 }
 
 function diffObject(before: Values, after: Values, nesting: number, style: Style): AttributePatch | undefined {
@@ -129,13 +129,13 @@ function isIndex(key: string): boolean {
   return `${Number(key) >>> 0}` === key && key !== '4294967295'
 }
 
+/** Pass copies of frozen arrays, which are slow to read. */
 function diffList(before: List, after: List, nesting: number, style: Style): Difference {
   const built = new PatchBuilder()
-  let oldItems: ReadonlySet<unknown> | undefined
   let [from, at] = [0, 0]
   while (from < before.length || at < after.length) {
     const isInBoth = from < before.length && at < after.length
-    if (isInBoth && style.isEqual(before[from], after[at])) {
+    if (isInBoth && (before[from] === after[at] || style.isEqual(before[from], after[at]))) {
       from++
       at++
       continue
@@ -148,8 +148,8 @@ function diffList(before: List, after: List, nesting: number, style: Style): Dif
       continue
     }
     // A moved object is sent whole, so that a client recognizes it.
-    if (style.followsObjects && typeof after[at] === 'object') oldItems ??= new Set(before)
-    built.compare(at, before[from++], after[at], oldItems?.has(after[at]) ? 0 : nesting, style)
+    const hasMoved = style.followsObjects && typeof after[at] === 'object' && before.includes(after[at])
+    built.compare(at, before[from++], after[at], hasMoved ? 0 : nesting, style)
     at++
   }
   return style.prefersWhole(after.length, Object.keys(built.set).length, built.splice.length) ? 'whole' : built.patch
