@@ -2,7 +2,7 @@
 import type { Log, LogLine } from '@tickmesh/server'
 import { type CrashReport, type DevMatches, loadDevMatches } from '@tickmesh/server/internal'
 import { NetError } from '@tickmesh/shared'
-import type { Plugin, ViteDevServer } from 'vite'
+import type { EnvironmentModuleNode, Plugin, ViteDevServer } from 'vite'
 import { type GameModule, liveGameModule, withStandIns } from '../project/game-module.ts'
 import { isolated } from '../project/isolated-game.ts'
 import { BrowserLogBridge } from './browser-log-bridge.ts'
@@ -80,8 +80,12 @@ export class DevGame {
       hasEdit: () => this.dataFiles.hasStaleFile(),
       hangMs: () => this.#hangMs,
       warn: (line) => logger.warn(line, { timestamp: true }),
-      // A page may have given up on its connection.
-      onStop: () => Object.assign(this.edit, { reachesPages: true }),
+      onStop: () => {
+        // A page may have given up on its connection.
+        this.edit.reachesPages = true
+        // The stopped loop needs a new id, even if the fix is in another file.
+        this.dataFiles.outdateScripts()
+      },
     })
     this.reloader = new GameReloader({
       load: () => this.#loadSaved(),
@@ -98,6 +102,7 @@ export class DevGame {
   /** Ends all matches, or opens the crash file again. */
   startAfresh(): void {
     this.edit.isAfresh = true
+    this.dataFiles.outdateScripts()
     void this.reloader.reload()
   }
 
@@ -122,11 +127,17 @@ export class DevGame {
   async #loadSaved(): Promise<GameModule> {
     const environment = gameEnvironmentOf(this.#vite)
     const importAnew = async () => {
-      environment.moduleGraph.invalidateAll()
-      this.dataFiles.forgetVersions()
+      const { moduleGraph } = environment
+      const kept = this.dataFiles.forgetVersions()
+      const seen = new Set<EnvironmentModuleNode>()
+      for (const [id, module] of moduleGraph.idToModuleMap) if (!kept.has(id)) moduleGraph.invalidateModule(module, seen)
       return await importGame(environment, await this.dataFiles.evaluator(), liveGameModule)
     }
-    const loaded = await importAnew().catch(() => new Promise((end) => setTimeout(end, SAVING_MS)).then(importAnew))
+    const loaded = await importAnew().catch(async () => {
+      await new Promise((end) => setTimeout(end, SAVING_MS))
+      this.dataFiles.outdateScripts()
+      return await importAnew()
+    })
     const module = { ...loaded, options: devOptions(loaded.options) }
     return this.#isLive ? module : this.#forTool(module)
   }

@@ -30,6 +30,8 @@ const USES: Readonly<Record<string, readonly Use[]>> = {
 /** Recordings and logs grow while the server runs, and the game's own code does not write them. */
 const GROWING = /\.(?:tickmesh|log)$/
 
+const MISSING = 'missing'
+
 type Use = 'read' | 'listed' | 'written'
 
 export class FileReadTracker {
@@ -38,6 +40,7 @@ export class FileReadTracker {
   /** The version of each file just before the newest code first read it. */
   readonly #versions = new Map<string, string>()
   readonly #scripts = new Set<string>()
+  #areScriptsOutdated = false
   readonly #root: string
   readonly #watch: (file: string) => void
 
@@ -55,9 +58,22 @@ export class FileReadTracker {
     return read.has(file) || (changesListing && listed.has(posix.dirname(file)))
   }
 
-  /** Call this before the game's code is loaded again. */
-  forgetVersions(): void {
-    this.#versions.clear()
+  /** Makes the next load compile every script, because more than its own text may have changed. */
+  outdateScripts(): void {
+    this.#areScriptsOutdated = true
+  }
+
+  /** Call this before the game's code is loaded again. Returns the scripts that Vite need not read and compile again. */
+  forgetVersions(): ReadonlySet<string> {
+    for (const file of this.#versions.keys())
+      if (this.#areScriptsOutdated || !this.#isScriptOnDisk(file) || this.isStale(file)) this.#versions.delete(file)
+    this.#areScriptsOutdated = false
+    return new Set(this.#versions.keys())
+  }
+
+  /** False for a plugin's virtual module. */
+  #isScriptOnDisk(file: string): boolean {
+    return this.isScript(file) && this.#versions.get(file) !== MISSING
   }
 
   /** Call this before a file is read, so that a write during the read counts as a later version. */
@@ -145,7 +161,7 @@ function versionOf(file: string): string {
     const { ino, size, mtimeMs, ctimeMs } = statSync(file)
     return `${ino} ${size} ${mtimeMs} ${ctimeMs}`
   } catch {
-    return 'missing'
+    return MISSING
   }
 }
 

@@ -29,6 +29,7 @@ import { precompress } from './precompress.ts'
 import { preloadRapier } from './preload-rapier.ts'
 import { projectFolder } from './project-folder.ts'
 import { requireRapier } from './require-rapier.ts'
+import { SCRIPT } from './resolve-asset-paths.ts'
 import { serveOwnClient } from './serve-own-client.ts'
 import { filesInBuild, filesInDev } from './server-assets.ts'
 import { dropClientChunks, environments, GAME_ENVIRONMENT, gameEnvironmentOf } from './server-environment.ts'
@@ -172,6 +173,8 @@ async function addedConfig(config: UserConfig, command: 'build' | 'serve'): Prom
 /** Vite calls this once for each environment. An empty list keeps it from updating the pages. */
 function fileChanged(game: DevGame, { file, server, type, modules }: HotUpdateOptions, environment: string) {
   const { reloader, pages, dataFiles } = game
+  // A new file can change what an import resolves to, and a plugin may compile other files into a script.
+  if (type !== 'update' || !SCRIPT.test(file)) dataFiles.outdateScripts()
   // A page can cause an error of the server, too, by what it sends.
   if (modules.length > 0) pages.forget()
   const isEntry = type !== 'update' && GAME_FILES.some((name) => `${projectFolder(server.config)}/${name}` === file)

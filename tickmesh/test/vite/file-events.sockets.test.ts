@@ -1,4 +1,5 @@
 /** The dev server's watcher is off here. The tests emit its events, in the orders that a busy machine produces. */
+import { basename } from 'node:path'
 import { createServer, type Plugin } from 'vite'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { devGameOf, tickmesh } from '../../src/vite/plugin.ts'
@@ -7,6 +8,7 @@ import { SampleProject } from '../cli/sample-project.ts'
 
 const SERVER = `import { readFileSync } from 'node:fs'
   import './words.ts'
+  process.env.FOUND_FILES = Object.keys(import.meta.glob('./*.level.ts')).join()
   export { game, rules } from './game.ts'
   process.env.DATA_WORD = readFileSync(import.meta.dirname + '/words.txt', 'utf8')`
 
@@ -19,8 +21,10 @@ async function started() {
   })
   const server = { watch: null, host: '127.0.0.1', port: 0 }
   let handled = () => {}
+  const compiled: string[] = []
   const last: Plugin = {
     name: 'last',
+    transform: (_code, id) => void compiled.push(basename(id)),
     hotUpdate() {
       if (this.environment.name === GAME_ENVIRONMENT) handled()
     },
@@ -54,7 +58,7 @@ async function started() {
     })
     return reloader.running()
   }
-  return { project, reloader, report }
+  return { project, reloader, report, compiled }
 }
 
 it.each([
@@ -79,4 +83,22 @@ it('a change that the server has already read does not restart it again', { tags
   await report('change', 'src/words.txt')
   vi.advanceTimersByTime(200)
   expect((await reloader.running()) === server).toBe(true)
+})
+
+it('an edit compiles only its script again, unless a file has been added', { tags: ['long'] }, async () => {
+  const { project, report, compiled } = await started()
+  const edit = async (word: string) => {
+    compiled.length = 0
+    project.write({ 'src/words.ts': `process.env.CODE_WORD = '${word}'` })
+    await report('change', 'src/words.ts')
+    expect(process.env.CODE_WORD).toBe(word)
+  }
+  await edit('second')
+  expect(compiled).toContain('words.ts')
+  expect(compiled).not.toContain('game.ts')
+
+  project.write({ 'src/cave.level.ts': '' })
+  await report('add', 'src/cave.level.ts')
+  await edit('third')
+  expect(process.env.FOUND_FILES).toBe('./cave.level.ts')
 })
