@@ -15,6 +15,7 @@
 import { resolve } from 'node:path'
 import { Child } from '../child.ts'
 import { type Options, option, readCommandLine } from '../options.ts'
+import { problemText } from '../problem-text.ts'
 import { finish, heading, progress, table } from '../report.ts'
 import type { Cell, Row } from './row.ts'
 import type { functions } from './row-process.ts'
@@ -28,7 +29,9 @@ export interface RowResult {
   readonly sizes: readonly number[]
   readonly cells: readonly Cell[]
   /** The large size's time, divided by the small one's. */
-  readonly ratio: number | undefined
+  readonly ratio?: number | undefined
+  /** Why the row has no cells. A scaled size may be above a limit of Tickmesh. */
+  readonly failure?: string
 }
 
 async function measure({ name, sizes: own }: Row, options: Options<typeof OPTIONS>): Promise<RowResult> {
@@ -41,6 +44,8 @@ async function measure({ name, sizes: own }: Row, options: Options<typeof OPTION
     const cells = await child.ask('measure', { name, sizes, tarball }, ROW_TIMEOUT_MS)
     const [small, large] = cells
     return { name, sizes, cells, ratio: small && large && large.cpuMs / small.cpuMs }
+  } catch (error) {
+    return { name, sizes, cells: [], failure: problemText(error) }
   } finally {
     await child.stop()
   }
@@ -67,5 +72,10 @@ export async function run(args: readonly string[]): Promise<void> {
     rows.push(await measure(row, options))
   }
   table([['', 'sizes', 'small, ms', 'large, ms', 'ratio', ''], ...rows.map(lineOf)])
+  for (const { name, failure } of rows) {
+    if (failure === undefined) continue
+    console.error(`"${name}" has failed: ${failure}`)
+    process.exitCode = 1
+  }
   finish(args, { rows })
 }
