@@ -259,6 +259,7 @@ export const parts: readonly Part[] = [
       page('benchmarks/world.md', 'Grids and lists', 'what grids and lists cost'),
       page('benchmarks/cluster.md', 'The cluster', 'failover pauses, live migration, rolling updates, gossip'),
       page('benchmarks/saves.md', 'Saves', 'kills during trades, distant databases, large worlds'),
+      page('benchmarks/breadth.md', 'Breadth', 'each interface at two sizes, and the command line'),
     ],
   },
   {

@@ -130,7 +130,8 @@ export class DevGame {
       const { moduleGraph } = environment
       const kept = this.dataFiles.forgetVersions()
       const seen = new Set<EnvironmentModuleNode>()
-      for (const [id, module] of moduleGraph.idToModuleMap) if (!kept.has(id)) moduleGraph.invalidateModule(module, seen)
+      for (const [id, module] of moduleGraph.idToModuleMap)
+        if (!kept.has(id)) moduleGraph.invalidateModule(module, seen)
       return await importGame(environment, await this.dataFiles.evaluator(), liveGameModule)
     }
     const loaded = await importAnew().catch(async () => {
