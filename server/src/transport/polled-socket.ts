@@ -13,7 +13,7 @@ import type { SharedReadBuffer } from './shared-read-buffer.ts'
 import type { TimestampedRead } from './timestamped-read.ts'
 import { shortFrameEnd, type WsFrameReader } from './ws-frame-reader.ts'
 
-/** A poll with one frame earns a point, and any other costs this many. So at most a quarter may be irregular. */
+/** A poll with one frame earns a point, and one with more costs this many. So at most a quarter may be irregular. */
 const IRREGULAR_POINTS = 3
 /** With fewer points, a socket is in the event loop. */
 const MIN_POINTS = 4
@@ -56,7 +56,8 @@ export class PolledSocket {
     if (this.#socket.destroyed) return
     const kernel = this.#kernel
     if (kernel === undefined) {
-      const isSteady = this.#score(this.#received === 1) && this.#received > 0
+      if (this.#received === 0) this.#points = 0
+      const isSteady = this.#score(this.#received === 1)
       this.#received = 0
       if (isSteady && pollsAgain && this.#unstamped < MAX_UNSTAMPED) this.#leaveLoop()
       return
@@ -68,7 +69,9 @@ export class PolledSocket {
     const isOne = length > 0 && firstEnd === length
     const isTwo = firstEnd > 0 && firstEnd < length && shortFrameEnd(buffer, firstEnd) === length
     const isTimed = length > 0 && this.#checkWait(arrival) && (isOne || isTwo)
-    if (!this.#score(isOne) || !isTimed || !pollsAgain) this.returnToLoop()
+    // Late inputs come in bursts, and the event loop must time them all.
+    if (!isTimed) this.#points = 0
+    if (!this.#score(isOne && isTimed) || !pollsAgain) this.returnToLoop()
     if (isTwo) {
       arrival.isExact = false
       this.#frames.read(buffer, firstEnd)

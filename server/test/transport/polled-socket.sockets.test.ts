@@ -79,6 +79,14 @@ class Peer {
     }
     return this
   }
+
+  keepPace(): this {
+    for (let n = 0; n < 10; n++) {
+      this.client.write(frame(n))
+      this.poll()
+    }
+    return this
+  }
 }
 
 const settled = async () => (await (await listen())()).settle()
@@ -103,23 +111,20 @@ describe.runIf(process.platform === 'linux')('the socket of a client that sends 
     ['three messages', [...frame(1), ...frame(2), ...frame(3)], true, [[1], [2], [3]]],
     ['a message, but is the last', [...frame(1)], false, [[1]]],
   ])('delivers at once again after a poll that finds %s', async (_name, bytes, pollsAgain, messages) => {
-    const peer = await settled()
+    const peer = (await settled()).keepPace()
     peer.client.write(Buffer.from(bytes))
     expect(peer.poll(pollsAgain)).toEqual(messages)
     expect(peer.arrival.isExact).toBe(messages.length === 1)
     peer.client.write(frame(9))
     await until(() => peer.got.length > 0)
-    expect(peer.got).toEqual([[9]])
+    expect(peer.poll(pollsAgain)).toEqual([[9]])
+    expect(peer.socket.isPaused()).toBe(false)
   })
 
   it('knows only when the last of two messages has arrived, and so allows that only now and then', async () => {
-    const peer = await settled()
+    const peer = (await settled()).keepPace()
     const sendTwo = () => peer.client.write(Buffer.concat([frame(1), frame(2, 3)]))
     const areExact: boolean[] = []
-    for (let n = 0; n < 10; n++) {
-      peer.client.write(frame(n))
-      peer.poll()
-    }
     peer.whileReading = () => void areExact.push(peer.arrival.isExact)
     sendTwo()
     expect(peer.poll()).toEqual([[1], [2, 3]])
