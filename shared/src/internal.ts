@@ -146,7 +146,7 @@ export { isSchemaOf, isVersionOf } from './journal/former-rules/former-schema.ts
 export { gameAsRecorded } from './journal/former-rules/game-as-recorded.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-metadata.ts'
-export { JournalStream, STREAM_INPUTS, type StreamMode } from './journal/journal-stream.ts'
+export { JournalStream, STREAM_INPUTS, STREAM_STILL, type StreamMode } from './journal/journal-stream.ts'
 export { JournalVerifier } from './journal/journal-verifier.ts'
 export { endRecord, type JournalSink, JournalWriter, journalHead } from './journal/journal-writer.ts'
 export { KeyframeEncoder, packBlocks } from './journal/keyframe-encoder.ts'

@@ -54,6 +54,10 @@ export interface JournalProgress {
   readonly isBehind: boolean
   /** Whether a later owner on the same disk has deleted or taken this journal since `handOff`. */
   readonly isSuperseded: boolean
+  /** True while no output waits for ticks that change only the world. They then need no record until `beforeWrite`. */
+  readonly mayDefer?: boolean
+  /** Calls `record` before each regular write, and before the last one. */
+  beforeWrite?(record: () => void): void
   /** Call this when the room stops for a migration. If it stays after all, begin another journal. */
   handOff(): void
   /** Calls `written` once the file has the state of the room under this owner. Call this when the journal has begun. */

@@ -111,7 +111,11 @@ function readRecords(file: Uint8Array, level: Uint8Array | undefined): RestartFi
     if (level === undefined || hashLevel(level) !== levelHash) return undefined
     keyframe = { ...keyframe, level }
   }
-  return made(epoch, keyframe, records, readBytes < file.length)
+  const isCut = readBytes < file.length
+  // The state with the changes of these skipped ticks is lost.
+  const last = records.at(-1)
+  if (isCut && last?.stillTicks !== undefined && last.session.length === 0) records.pop()
+  return made(epoch, keyframe, records, isCut)
 }
 
 /**

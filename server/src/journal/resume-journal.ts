@@ -78,6 +78,7 @@ function* replay(options: ResumeOptions, id: string, { keyframe, records }: Stor
   for (const record of isUpgrade ? [] : records) {
     yield replica.game.worldInts
     replica.append(record)
+    if (record.stillTicks !== undefined) replica.exactFromTick = record.tick + 1
     replica.replay(Number.POSITIVE_INFINITY)
   }
   const refusal = replayRefusal(replica)

@@ -71,6 +71,7 @@ export class RoomJournal implements JournalProgress {
   /** The syncs that wait for a retry. A room has one at a time. */
   readonly #waiting: (() => void)[] = []
   #onWritten: (() => void) | undefined
+  #recordDeferred: (() => void) | undefined
   #levelHash: number | undefined
   #isIdle = false
   /** Whether the room has stopped for a migration, and had a file then. */
@@ -104,6 +105,23 @@ export class RoomJournal implements JournalProgress {
 
   get isBehind(): boolean {
     return this.health !== 'saved' || this.isSlow
+  }
+
+  get mayDefer(): boolean {
+    const takesTicks = this.#content === 'ticks' || this.#content === 'keyframe'
+    return takesTicks && !this.#folder.syncsAll && !this.isBehind
+  }
+
+  beforeWrite(record: () => void): void {
+    this.#recordDeferred = record
+  }
+
+  #takeDeferred(): void {
+    try {
+      this.#recordDeferred?.()
+    } catch (error) {
+      this.#failed(error)
+    }
   }
 
   get isSuperseded(): boolean {
@@ -155,6 +173,7 @@ export class RoomJournal implements JournalProgress {
   /** Call this every `FLUSH_MS`. */
   flush(nowMs: number): void {
     if (this.file.jobs > 0) this.file.overdue++
+    this.#takeDeferred()
     if (this.#isDue(nowMs - this.#beganMs)) this.#replace(this.#keyframe, nowMs)
     else this.file.flush()
   }
@@ -169,6 +188,7 @@ export class RoomJournal implements JournalProgress {
   /** Replaces the ticks of a room that does not run by this state. */
   rewrite(state: () => MovingRoom, evenInherited = false): void {
     if (this.#content === 'inherited' && !evenInherited) return
+    this.#takeDeferred()
     this.file.flush()
     this.#replace(state)
     this.#rewriteMs = Number.POSITIVE_INFINITY
@@ -177,7 +197,9 @@ export class RoomJournal implements JournalProgress {
   /** Takes no more ticks. The file gets what `last` makes of the room's state. If that fails, the old file stays. */
   stop(last?: (keyframe: () => MovingRoom) => MovingRoom): void {
     const keyframe = this.#keyframe
+    this.#takeDeferred()
     this.#keyframe = undefined
+    this.#recordDeferred = undefined
     this.file.flush()
     if (keyframe !== undefined && last !== undefined) this.rewrite(() => last(keyframe))
   }

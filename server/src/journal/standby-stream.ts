@@ -21,6 +21,8 @@ export type StreamedRoom = Pick<
 /** The value of `heldTick` if no tick has reached all standbys yet. */
 export const NOT_YET = -1
 
+const NO_SESSION = new Uint8Array(0)
+
 export class RoomStandbyStream implements StandbyStream, RoomCopies {
   /** The last tick that all standbys have. Infinity if the room needs no standbys. */
   standbyTick = NOT_YET
@@ -52,7 +54,8 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
 
   /** Starts the room's journal. Call this once `room` is set. */
   writeTo(store: JournalStore, id: string, epoch: RoomEpoch, inherits = false): void {
-    this.journal = store.began(id, epoch, () => this.keyframe('for-restart'), inherits) ?? undefined
+    this.journal = store.began(id, epoch, () => this.keyframe('for-restart', true), inherits) ?? undefined
+    this.journal?.beforeWrite?.(() => this.room?.backup.recordDeferred())
     this.#newestTick = this.room?.match.tick ?? 0
     this.#store = store
     this.#id = id
@@ -89,6 +92,16 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     return true
   }
 
+  defer(tick: number): boolean {
+    if (!this.isJournalOnly || this.journal?.mayDefer !== true) return false
+    this.#newestTick = tick
+    return true
+  }
+
+  copyDeferred(journal: Uint8Array, length: number): void {
+    this.#store?.copy?.(this.#id, journal, length, NO_SESSION)
+  }
+
   #appended(tick: number, session: Uint8Array): void {
     // The record of an idle period has the last of its ticks.
     const firstTick = Math.min(tick, this.#newestTick + 1)
@@ -114,13 +127,13 @@ export class RoomStandbyStream implements StandbyStream, RoomCopies {
     this.room?.committed()
   }
 
-  keyframe(use?: KeyframeUse): Keyframe {
+  keyframe(use?: KeyframeUse, isForJournal = false): Keyframe {
     const { room } = this
     if (room === undefined)
       throw new TypeError(
         'a keyframe was asked for before the room was created. This is a bug in Tickmesh: please report it.',
       )
-    return room.backup.keyframe(use)
+    return room.backup.keyframe(use, isForJournal)
   }
 
   heldTo(tick: number): void {

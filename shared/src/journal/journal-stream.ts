@@ -7,18 +7,18 @@
  */
 
 import { ByteWriter } from '../bytes/byte-writer.ts'
-import { NetError } from '../errors/error.ts'
+import { assert, NetError } from '../errors/error.ts'
 import { type CompiledGame, HEADER_TICK } from '../game/compiled-game.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
-import { saveWorld } from '../world/copy-and-compare.ts'
+import { copyWorld, saveWorld } from '../world/copy-and-compare.ts'
 import { LISTED_EVENTS } from '../world/event-log.ts'
 import type { SnapshotRing } from '../world/snapshot-ring.ts'
 import { eventsNoteOf, writeEvents } from './journal-events.ts'
 import { type JournalNote, packNote } from './journal-metadata.ts'
 import { saveOpaque } from './opaque-state.ts'
 import { progressWidth, saveProgress } from './resume-simulation.ts'
-import { hashTickSigned, settleAll, writeWorldDelta } from './world-delta.ts'
+import { hashTickSigned, hashWorldSigned, settleAll, writeWorldDelta } from './world-delta.ts'
 
 /**
  * What the records of the stream contain. With `inputs`, they have the inputs of each tick, and a replay computes the
@@ -29,7 +29,7 @@ export type StreamMode = 'inputs' | 'states'
 /** The first byte of a tick's record. */
 export const STREAM_INPUTS = 1
 export const STREAM_STATES = 2
-/** The record stands for all ticks of an idle period, in which nothing changed. */
+/** The record stands for all ticks of an idle period, or for ticks whose changes the next record has. */
 export const STREAM_STILL = 3
 
 const FIRST_BYTES = 16_384
@@ -118,6 +118,48 @@ export class JournalStream {
     return this.draft(notes, false, opaque)
   }
 
+  /** The tick that just ended gets no record for now. It must have no notes and no events. @internal */
+  defer(): void {
+    saveProgress(this.sim.context, this.progress)
+  }
+
+  /**
+   * Like `draftState`, for the newest tick that was deferred. Its world comes from the history, because the rules may
+   * have changed the live one since. `hasInputs`: whether the simulation still has that tick's inputs. @internal
+   */
+  draftDeferred(tick: number, hasInputs: boolean): number {
+    const { game, history, ended, writer } = this
+    const ints = history.peek?.(tick) ?? history.find(tick)
+    assert(ints !== undefined, 'the history has a deferred tick')
+    const hash = hashWorldSigned(game, ints, this.sim.world.blocks)
+    this.endedTick = tick
+    do {
+      writer.start(this.bytes)
+      writer.u8(STREAM_STATES)
+      writer.varint(tick)
+      // Two empty lists: no view stamps, and no presses.
+      if (hasInputs) this.writePlayers(writer)
+      else writer.u16(0)
+      this.writeWorld(writer, ended, ints)
+      // No events, and no notes.
+      writer.u16(0)
+      writer.u32(hash)
+      writeBlobs(writer, NO_BLOBS)
+      this.writeProgress(writer)
+    } while (this.growIfFull())
+    copyWorld(game, ints, ended)
+    return writer.position
+  }
+
+  /** Leaves a record in `bytes` that skips `count` ticks up to `tick`, and returns its length. @internal */
+  draftGap(tick: number, count: number): number {
+    const writer = this.writer.start(this.bytes)
+    writer.u8(STREAM_STILL)
+    writer.varint(tick)
+    writer.varint(count)
+    return writer.position
+  }
+
   private draft(notes: readonly JournalNote[], hasInputs: boolean, opaque: Uint8Array | undefined): number {
     const { game, sim, ended, before, after, writer } = this
     const { tick, ints } = sim.world
@@ -154,11 +196,7 @@ export class JournalStream {
     this.endedTick = tick
     this.ended[HEADER_TICK] = tick
     this.progress.fill(0)
-    return this.pack((writer) => {
-      writer.u8(STREAM_STILL)
-      writer.varint(tick)
-      writer.varint(count)
-    })
+    return this.bytes.slice(0, this.draftGap(tick, count))
   }
 
   /**

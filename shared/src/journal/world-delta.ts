@@ -185,10 +185,21 @@ export function hashTick(sim: Simulation, tick: number): number {
 export function hashTickSigned({ game, world, events }: Simulation, tick: number): number {
   const from = events.at(tick, 0)
   const length = Math.min(events.count(tick), LISTED_EVENTS) * events.stride
-  return hashWorld(game, world, hashFinishSigned(hashSteps(0, events.ints, from, from + length), length * 4))
+  const seed = hashFinishSigned(hashSteps(0, events.ints, from, from + length), length * 4)
+  return hashWorld(game, world.ints, world.blocks, seed)
 }
 
-function hashWorld(game: CompiledGame, { ints, blocks }: Simulation['world'], seed: number): number {
+/** Like `hashTickSigned`, for a tick without events that has ended with the world `ints`. */
+export function hashWorldSigned(game: CompiledGame, ints: Int32Array, blocks?: CollectionBlockStore): number {
+  return hashWorld(game, ints, blocks, hashFinishSigned(0, 0))
+}
+
+function hashWorld(
+  game: CompiledGame,
+  ints: Int32Array,
+  blocks: CollectionBlockStore | undefined,
+  seed: number,
+): number {
   let hash = seed | 0
   let count = tablesBase(game)
   for (let at = 0; at < count; at++) hash = hashStep(hash, ints[at] ?? 0)

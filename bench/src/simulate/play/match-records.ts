@@ -1,5 +1,6 @@
 /** The recorded ticks of one simulated match. After the run, they are simulated again, and must give the same states. */
 import type { RoomEpoch } from '@tickmesh/server/cluster'
+import { ByteReader, STREAM_STILL } from '@tickmesh/shared/internal'
 import { epochText, type Invariants } from '../invariants.ts'
 import type { MatchVersions, TickOutcome } from './match-versions.ts'
 
@@ -35,6 +36,15 @@ export class MatchRecords {
       if (journal === undefined) this.rests.takenOver++
     }
     this.#records.set(firstTick, { tick, epoch, ...(journal && { journal: journal.slice() }) })
+  }
+
+  /** Adds the record for ticks that have run earlier: one that skips them, or the state after the last of them. */
+  addDeferred(journal: Uint8Array): void {
+    const reader = new ByteReader().start(journal)
+    const [kind, tick] = [reader.u8(), reader.varint()]
+    const firstTick = kind === STREAM_STILL ? tick - reader.varint() + 1 : tick
+    const epoch = this.#records.get(firstTick)?.epoch
+    if (epoch !== undefined) this.#records.set(firstTick, { tick, epoch, journal: journal.slice() })
   }
 
   /** Simulates the match again up to `committedTick`, and counts the ticks whose result differs from the recorded one. */

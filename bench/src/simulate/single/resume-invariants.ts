@@ -96,6 +96,15 @@ export class ResumeInvariants {
     this.#play.witness.committed(id, epoch, Number.POSITIVE_INFINITY, false)
   }
 
+  /** A tick has run without a record. The last replay fails if no later record stands for it. */
+  deferred(id: string, epoch: RoomEpoch, tick: number): void {
+    this.recorded(id, epoch, { tick, journal: new Uint8Array(0), session: new Uint8Array(0) })
+  }
+
+  recordedLater(id: string, journal: Uint8Array): void {
+    this.#play.stage.matches.of(id)?.records.addDeferred(journal)
+  }
+
   /** Call this for each new build. It may refuse a killed match that no server has resumed yet, as during a database outage. */
   released(takesAll: boolean): void {
     const { stage } = this.#play
@@ -207,6 +216,7 @@ export class ResumeInvariants {
   }
 
   #commit(id: string): void {
+    this.#rooms.get(id)?.core.backup.recordDeferred()
     const match = this.#play.stage.matches.of(id)
     match?.committed(match.epoch, match.newestTick, true)
   }

@@ -175,6 +175,15 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
       if (epoch !== undefined) kept().recorded(id, epoch, { tick, journal: journal.subarray(0, length), session })
       return real?.call(standby, tick, journal, length, session) === true
     })()
+    replacing(standby, 'defer', (real) => (tick) => {
+      const [epoch, isDeferred] = [this.running.get(id), real?.call(standby, tick) === true]
+      if (epoch !== undefined && isDeferred) kept().deferred(id, epoch, tick)
+      return isDeferred
+    })()
+    replacing(standby, 'copyDeferred', (real) => (journal, length) => {
+      if (this.#isAlive) kept().recordedLater(id, journal.subarray(0, length))
+      real?.call(standby, journal, length)
+    })()
   }
 
   #witnessed(journals: RestartJournals): RestartJournals {

@@ -63,6 +63,8 @@ export class RoomReplica implements StandbyReplica {
   conversion: ConversionReport | undefined
   /** If the room is idle after the newest tick that has arrived: the next tick that is sure to run. */
   restsUntil: number | undefined
+  /** A journal may have skipped earlier ticks, so that their worlds differ from those that clients have got. */
+  exactFromTick = 0
   /** Reads the keyframe's world and level. Until it is done, it counts as a waiting tick, and `replay` does its steps, too. */
   readonly reading: IncrementalWork
   private isRead = false

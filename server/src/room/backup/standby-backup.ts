@@ -52,6 +52,11 @@ export class StandbyBackup {
     this.adopted = undefined
   }
 
+  /** Gives the journal the newest tick, if it has deferred that. */
+  recordDeferred(): void {
+    this.standby?.recordDeferred()
+  }
+
   /** Copies what has changed since the room closed, or since the last call. Returns the tick of that record. */
   recordEnd(): number {
     this.original = undefined
@@ -104,8 +109,8 @@ export class StandbyBackup {
   }
 
   /** What a new standby needs to continue after the newest tick. Throws BAD_STATE in a room without standbys. */
-  keyframe(use: KeyframeUse = 'for-standby'): Keyframe {
-    return this.stream.keyframe(use)
+  keyframe(use: KeyframeUse = 'for-standby', isForJournal = false): Keyframe {
+    return this.stream.keyframe(use, isForJournal)
   }
 
   private get stream(): StandbyRecorder {

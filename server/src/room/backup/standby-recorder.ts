@@ -1,4 +1,9 @@
-/** Sends the state after each tick to the room's journal and standbys. Some changes may be sent twice, which does no harm. */
+/**
+ * Sends the state after each tick to the room's journal and standbys. Some changes may be sent twice, which does no harm.
+ *
+ * A journal without standbys writes only a few times a second. Ticks that change only the world are *deferred* for it:
+ * one record skips them, and the next state has their changes.
+ */
 
 import { assert, JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
@@ -36,10 +41,12 @@ interface PackedHead {
  * oldest snapshots are left out. They serve only to judge shots in the next half second.
  */
 const MAX_WORLDS_BYTES = 56 * 1024 * 1024
+/** The next record builds on the last one, whose lists and texts the history keeps for at least 64 ticks. */
+const MAX_DEFERRED_TICKS = 32
 const NO_BYTES = new Uint8Array(0)
 
 export class StandbyRecorder {
-  /** The tick of the newest record. */
+  /** The tick of the newest record, which may be deferred. */
   tick: number
   /** False while a record is being made. If that throws, the last good tick is gone. */
   isWhole = true
@@ -58,6 +65,10 @@ export class StandbyRecorder {
   private restsUntil: number | undefined
   /** Each copy begins with a keyframe. Until the first one was taken, records have no reader, and stay empty. */
   private isCopied: boolean
+  /** How many ticks, up to `tick`, have no record yet. */
+  private deferredTicks = 0
+  /** Whether any tick was deferred since the journal's last keyframe. */
+  private hasDeferred = false
 
   /** `before` has made the copies so far, of a persistent room that had no world yet. `opaque`: the state from which it has resumed. */
   constructor(parts: CopiedParts, standbyStream: StandbyStream, before?: StandbyRecorder, opaque?: Uint8Array) {
@@ -91,19 +102,67 @@ export class StandbyRecorder {
     const { opaque } = this
     // If `opaque.save` throws, the tick before is still the last good one.
     const isDue = opaque !== undefined && (opaque.isDue(tick) || restsUntil !== undefined)
-    this.record(tick, restsUntil, isDue ? opaque.read() : undefined)
+    const bytes = isDue ? opaque.read() : undefined
+    this.look()
+    if (restsUntil === undefined && this.hasOnlyWorldChanged(tick, bytes) && this.standbyStream.defer?.(tick) === true)
+      this.defer(tick, bytes)
+    else this.record(tick, restsUntil, bytes)
+  }
+
+  /** Collects what has changed besides the world. `defer` or `record` must follow. */
+  private look(): void {
+    this.isWhole = false
+    this.taker.look()
+    if (this.notes.length > 0) this.notes.length = 0
+    this.parts.states.noteChanges(this.notes)
+  }
+
+  private hasOnlyWorldChanged(tick: number, opaque: Uint8Array | undefined): boolean {
+    const { events, world } = this.parts.match.sim
+    if (!this.isCopied || this.deferredTicks >= MAX_DEFERRED_TICKS || world.level !== this.level) return false
+    if (opaque !== undefined && opaque !== this.opaque?.bytes) return false
+    return this.notes.length === 0 && this.taker.notes.length === 0 && events.count(tick) === 0
+  }
+
+  private defer(tick: number, opaque: Uint8Array | undefined): void {
+    this.stream.defer()
+    this.opaque?.logged(tick, opaque)
+    this.tick = tick
+    this.restsUntil = undefined
+    this.deferredTicks++
+    this.hasDeferred = true
+    this.isWhole = true
+  }
+
+  /** Records the newest tick if it was deferred. This also works within the next tick. */
+  recordDeferred(): void {
+    if (this.deferredTicks > 0 && this.isWhole) this.recordNewestDeferred(!this.parts.match.inTick)
+  }
+
+  private recordNewestDeferred(hasInputs: boolean): void {
+    this.deferredTicks--
+    this.skipDeferred(this.tick - 1)
+    const length = this.stream.draftDeferred(this.tick, hasInputs)
+    this.standbyStream.copyDeferred?.(this.stream.bytes, length)
+  }
+
+  /** A record of the tick after `lastTick` must follow at once. */
+  private skipDeferred(lastTick: number): void {
+    if (this.deferredTicks === 0) return
+    const length = this.stream.draftGap(lastTick, this.deferredTicks)
+    this.deferredTicks = 0
+    this.standbyStream.copyDeferred?.(this.stream.bytes, length)
   }
 
   private record(tick: number, restsUntil: number | undefined, opaque: Uint8Array | undefined): void {
-    this.isWhole = false
-    this.taker.look()
-    this.notes.length = 0
-    this.parts.states.noteChanges(this.notes)
     const { stream, standbyStream } = this
+    const { level } = this.parts.match.sim.world
+    // The journal drops a tick with a new level, and so would end with skipped ticks.
+    if (this.deferredTicks > 0 && level !== this.level) this.recordNewestDeferred(false)
+    this.skipDeferred(this.tick)
     const changedOpaque = opaque === this.opaque?.bytes ? undefined : opaque
     const length = this.isCopied ? stream.draftState(this.taker.notes, changedOpaque) : 0
     const session = packNotes(this.notes)
-    const { level } = this.parts.match.sim.world
     if (!this.isCopied) stream.begin()
     this.opaque?.logged(tick, opaque)
     this.tick = tick
@@ -127,6 +186,7 @@ export class StandbyRecorder {
     sim.events.begin(tick)
     world.tick = tick
     try {
+      this.look()
       this.record(tick, undefined, this.opaque?.isCurrent === true ? this.opaque.bytes : undefined)
     } finally {
       world.tick = seenTick
@@ -151,6 +211,7 @@ export class StandbyRecorder {
 
   /** Tells the standbys that the room has skipped `stillTicks` ticks, up to `tick`. */
   skipTo(tick: number, stillTicks: number): void {
+    assert(this.deferredTicks === 0, 'a room records its deferred ticks before it goes idle')
     const { restsUntil } = this
     this.tick = tick
     this.standbyStream.append({
@@ -167,8 +228,8 @@ export class StandbyRecorder {
     return this.opaque?.isCurrent !== false
   }
 
-  /** Returns everything that a new standby needs to continue after the newest tick. */
-  keyframe(use: KeyframeUse): Keyframe {
+  /** Returns everything that a new standby needs to continue after the newest tick. `isForJournal`: its own journal asks. */
+  keyframe(use: KeyframeUse, isForJournal = false): Keyframe {
     assert(!this.parts.match.inTick, 'a keyframe is made between two ticks')
     this.isCopied = true
     const { time, guard } = this.parts
@@ -179,7 +240,11 @@ export class StandbyRecorder {
       if (use === 'for-upgrade' || (use === 'for-restart' && time.state === 'stopped')) throw error
       guard.caught(error)
     }
-    const keyframe = this.keyframeWith(use, this.sessionLog.restart(), this.opaque?.bytes ?? NO_BYTES)
+    // A journal that skips ticks has no exact past anyway. Only a stopped or idle room is sure to resume from its keyframe.
+    const isRenewal = isForJournal && time.state === 'running' && this.restsUntil === undefined
+    const hasPast = !(isRenewal && this.hasDeferred)
+    if (isForJournal) this.hasDeferred = false
+    const keyframe = this.keyframeWith(use, this.sessionLog.restart(), this.opaque?.bytes ?? NO_BYTES, hasPast)
     const head = this.isExact ? undefined : unpackHead(keyframe.about)
     return head === undefined ? keyframe : { ...keyframe, about: packHead({ ...head, hasOldOpaque: true }) }
   }
@@ -201,14 +266,20 @@ export class StandbyRecorder {
     }
   }
 
-  private keyframeWith(use: KeyframeUse, session: Uint8Array, opaque: Uint8Array | undefined): Keyframe {
+  private keyframeWith(
+    use: KeyframeUse,
+    session: Uint8Array,
+    opaque: Uint8Array | undefined,
+    hasPast = true,
+  ): Keyframe {
     const { match } = this.parts
+    this.recordDeferred()
     const { about, historyTicks } = this.headFor(use)
     // Before the first tick, the level may not be packed yet. That tick leads to a new keyframe.
     const level = match.tick > 0 ? packedLevelOf(match.sim.world)?.bytes : undefined
     const journal = this.stream.keyframe(
       this.taker.state(),
-      historyTicks,
+      hasPast ? historyTicks : 1,
       MAX_WORLDS_BYTES - (level?.length ?? 0),
       opaque,
     )

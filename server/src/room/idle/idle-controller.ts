@@ -93,6 +93,7 @@ export class IdleController {
     if (this.awakeBecause !== '' || match.isOver || this.pendingWork() !== '') return
     this.isOn = time.handle.idle(match.tick, this.untilTick, this.onWoken)
     if (!this.isOn) return
+    this.parts.backup.recordDeferred()
     time.pace.relieve()
     this.lock(LOCKED_IDLE)
     this.parts.features.emit('idled')

@@ -53,6 +53,13 @@ export interface StandbyStream {
    * count, and the next tick overwrites them. Returns false if the stream needs a record after all.
    */
   copy?(tick: number, journal: Uint8Array, length: number, session: Uint8Array): boolean
+  /**
+   * @internal Offers a tick that has changed only the world. Returns true if the stream takes it without a record. It then
+   * calls `StandbyBackup.recordDeferred` before it writes.
+   */
+  defer?(tick: number): boolean
+  /** @internal Takes a record for ticks that were deferred, as `copy` does. */
+  copyDeferred?(journal: Uint8Array, length: number): void
 }
 
 /** A room's copy on a standby, which applies the states that the owner sends. */

@@ -96,6 +96,8 @@ export class Replication {
   /** How many ticks the room runs at once. Only the last of them has packets for players. */
   batchTicks = 1
   allowsExtras = true
+  /** In a room that has resumed: no packet builds on an earlier snapshot from the room's previous owner. */
+  oldestBaselineTick = 0
   /** How far the clients of the next `send` are behind the match. Only spectators are. */
   delayMs = 0
   /** Gets each packet after it was sent, while a console waits for a packet. `body` is valid only during the call. */
@@ -472,7 +474,7 @@ export class Replication {
     const { idle, firstTick, sent } = snapshots
     // With interest management, only the earlier owner knew what the client has.
     if (sent.newest > idle.linkTick || this.interest !== undefined) return
-    if (ackTick < firstTick || !sent.has(ackTick)) return
+    if (ackTick < firstTick || ackTick < this.oldestBaselineTick || !sent.has(ackTick)) return
     if (hasWelcome) snapshots.ackTick = ackTick
     snapshots.lastSentTick = ackTick
     snapshots.wantsFull = false
