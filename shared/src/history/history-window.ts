@@ -30,11 +30,22 @@ export class HistoryWindow implements SnapshotSource {
 
   /** Shows a tick that was just stored, or stored again, in place of the oldest. */
   add(tick: number): void {
-    this.#ticks[tick % this.#ticks.length] = tick
+    this.#show(tick)
     if (this.worlds.find(tick) === undefined) this.worlds.evictFor(tick)
     else this.#unpack(tick)
-    this.#headers.evictFor(tick)
     this.age()
+  }
+
+  /** Like `add`, for a tick that is not packed. Returns the world that the caller must fill. */
+  addWhole(tick: number): Int32Array {
+    this.#show(tick)
+    this.age()
+    return this.worlds.add(tick, this.#packed.game.worldInts, true)
+  }
+
+  #show(tick: number): void {
+    this.#ticks[tick % this.#ticks.length] = tick
+    this.#headers.evictFor(tick)
   }
 
   /** Call this in each tick without an `add` in which the window is read. */

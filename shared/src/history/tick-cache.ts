@@ -21,6 +21,7 @@ export class TickCache<T> {
   readonly #validTicks: number
   readonly #make: () => T
   readonly #slots: (Entry<T> | undefined)[]
+  /** Without the pinned ones, which a small room has for each tick, and which `age` need not visit. */
   readonly #entries: Entry<T>[] = []
 
   /** An object stays valid for `validTicks` calls of `age` after its last use, unless a tick with the same slot replaces it. */
@@ -31,7 +32,7 @@ export class TickCache<T> {
   }
 
   get size(): number {
-    return this.#entries.length
+    return this.#entries.length + this.#slots.filter((entry) => entry?.isPinned).length
   }
 
   find(tick: number): T | undefined {
@@ -47,8 +48,11 @@ export class TickCache<T> {
    */
   add(tick: number, usedInts: number, isPinned = false): T {
     const slot = tick % this.#slots.length
-    if (this.#slots[slot]?.tick !== tick) this.evictFor(tick)
+    const old = this.#slots[slot]
+    if (old?.tick !== tick && !(isPinned && old?.isPinned)) this.evictFor(tick)
     const entry = this.#slots[slot] ?? this.#takeUnused()
+    if (isPinned && !entry.isPinned) this.#entries.splice(this.#entries.indexOf(entry), 1)
+    if (!isPinned && entry.isPinned) this.#entries.push(entry)
     // Pages that were written once stay resident, so only a new object gives them back.
     if (entry.peakInts > 4 * usedInts + SHRUNK_INTS) {
       entry.value = this.#make()
@@ -67,6 +71,7 @@ export class TickCache<T> {
     const slot = tick % this.#slots.length
     const entry = this.#slots[slot]
     if (entry === undefined) return
+    if (entry.isPinned) this.#entries.push(entry)
     entry.tick = -1
     entry.isPinned = false
     this.#slots[slot] = undefined
@@ -77,7 +82,7 @@ export class TickCache<T> {
     const entries = this.#entries
     for (let at = entries.length - 1; at >= 0; at--) {
       const entry = entries[at] as Entry<T>
-      if (entry.isPinned || ++entry.unusedTicks <= FREED_TICKS + this.#validTicks) continue
+      if (++entry.unusedTicks <= FREED_TICKS + this.#validTicks) continue
       if (entry.tick >= 0) this.evictFor(entry.tick)
       entries.splice(at, 1)
     }
@@ -89,7 +94,7 @@ export class TickCache<T> {
     for (let at = 0; at < entries.length; at++) {
       const entry = entries[at] as Entry<T>
       if (entry.tick < 0) return entry
-      if (entry.isPinned || entry.unusedTicks <= this.#validTicks) continue
+      if (entry.unusedTicks <= this.#validTicks) continue
       this.evictFor(entry.tick)
       return entry
     }

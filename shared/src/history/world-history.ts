@@ -44,7 +44,8 @@ export class WorldHistory extends SnapshotRing {
     // Packing a world that is half full would cost time, and save little.
     if (2 * liveInts(game, ints) < game.worldInts) {
       packed.put(tick, ints)
-      this.#add(tick)
+      this.#window.add(tick)
+      this.#newest = Math.max(this.#newest, tick)
       return
     }
     const isReadByOthers = packed.has(tick)
@@ -57,13 +58,13 @@ export class WorldHistory extends SnapshotRing {
   /** Keeps this tick as a whole world, which the caller fills. */
   override slotFor(tick: number): Int32Array {
     this.packed.evictFor(tick)
-    this.#add(tick)
-    return this.#window.worlds.add(tick, this.packed.game.worldInts, true)
+    this.#newest = Math.max(this.#newest, tick)
+    return this.#window.addWhole(tick)
   }
 
-  #add(tick: number): void {
-    this.#window.add(tick)
-    this.#newest = Math.max(this.#newest, tick)
+  /** Whether the history has this tick, and has packed it. */
+  hasPacked(tick: number): boolean {
+    return this.#window.has(tick) && this.packed.has(tick)
   }
 
   override find(tick: number): Int32Array | undefined {
@@ -74,7 +75,7 @@ export class WorldHistory extends SnapshotRing {
   override peek(tick: number): Int32Array | undefined {
     const { packed } = this
     const { game } = packed
-    if (!this.#window.has(tick) || !packed.has(tick)) return this.find(tick)
+    if (!this.hasPacked(tick)) return this.find(tick)
     const pair = peeked.get(game) ?? [new Int32Array(game.worldInts), new Int32Array(game.worldInts)]
     peeked.set(game, pair.reverse())
     packed.unpack(tick, pair[0] as Int32Array)

@@ -7,7 +7,7 @@ import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../errors/error.ts'
 import { RowView, type ViewHost } from '../fields/row-view.ts'
-import { upAxisOf } from '../fields/up-axis.ts'
+import type { Up } from '../fields/up-axis.ts'
 import { running, WALK_REVISION } from '../game/physics.ts'
 import { tan } from '../math/trig.ts'
 import { World } from '../world/world.ts'
@@ -60,6 +60,8 @@ const MIN_HEIGHT = 1.5
 const characterController = /* @__PURE__ */ new CharacterController()
 /** The option `slope` of this call, and the slope whose tangent the shape has. */
 const slopes = /* @__PURE__ */ new Float64Array(2)
+/** Which properties the walker of this call has, and its type if it is an entity. */
+const has = { type: undefined as object | undefined, world: false, grounded: false, height: false, tick: false }
 
 /**
  * A kinematic character controller: moves an entity by its velocity for one tick. The entity falls, slides along walls,
@@ -73,10 +75,11 @@ const slopes = /* @__PURE__ */ new Float64Array(2)
  */
 export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOptions): void {
   if (!(solid instanceof CollisionMesh)) refuse('its third argument is no solid mesh', 'Pass solidMesh(level).')
-  if (FULL_TEXTS && upAxisOf(walker) === 'z')
+  lookAt(walker)
+  const world = has.world ? (walker as { world?: ViewHost & { game?: { up?: Up } } }).world : undefined
+  if (FULL_TEXTS && world?.game?.up === 'z')
     refuse("the game has up: 'z', but in a mesh y is up", "Declare up: 'y', and keep the height in y.")
-  // `defineGame` tries each motion with an object that throws if a name is read that it lacks.
-  if (FULL_TEXTS && 'world' in walker) checkInDevelopment(walker.world as ViewHost | undefined, solid, options)
+  if (FULL_TEXTS) checkInDevelopment(world, solid, options)
   readOptions(options)
   characterController.jumpsUphill =
     characterController.isRevised && (options.jumpsUphill ?? jumpsUphillByDefault(walker))
@@ -84,7 +87,7 @@ export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOpti
   readWalker(walker, solid)
   characterController.vy -= characterController.gravity * dt
   const { x, y, z, vx, vy, vz, tick, shape } = characterController
-  if (!(Number.isFinite(x + y + z + vx + vy + vz + tick + shape.height) && dt > 0 && 'grounded' in walker))
+  if (!(Number.isFinite(x + y + z + vx + vy + vz + tick + shape.height) && dt > 0 && has.grounded))
     refuse(
       'dt, gravity or a field of the entity is missing, or is no finite number',
       'The entity needs the public fields x, y, z, vx, vy, vz and grounded.',
@@ -133,9 +136,19 @@ function readOptions(options: WalkOptions): void {
 }
 
 /**
- * This function asks with `in`, because the entities with which `defineGame` tries a motion throw if a missing field is
- * read.
+ * Fills `has`. This asks with `in`, because the entities with which `defineGame` tries a motion throw if a missing field is
+ * read. `in` is slow for entities, and all of one type have the same fields.
  */
+function lookAt(walker: Walker): void {
+  const type = walker instanceof RowView ? walker._type : undefined
+  if (type !== undefined && type === has.type) return
+  has.type = type
+  has.world = 'world' in walker
+  has.grounded = 'grounded' in walker
+  has.height = 'height' in walker
+  has.tick = 'tick' in walker
+}
+
 function readWalker(walker: Walker, { platforms }: CollisionMesh): void {
   const { shape } = characterController
   characterController.x = walker.x
@@ -145,9 +158,9 @@ function readWalker(walker: Walker, { platforms }: CollisionMesh): void {
   characterController.vy = walker.vy
   characterController.vz = walker.vz
   characterController.grounded = walker.grounded
-  if ('height' in walker) shape.height = Math.max(walker.height as number, shape.radius, MIN_HEIGHT * shape.step)
+  if (has.height) shape.height = Math.max(walker.height as number, shape.radius, MIN_HEIGHT * shape.step)
   characterController.tick = 0
-  if ('tick' in walker) characterController.tick = walker.tick as number
+  if (has.tick) characterController.tick = walker.tick as number
   else if (platforms.length > 0)
     refuse(
       'the level has platforms, but the entity has no field `tick`',
@@ -198,6 +211,6 @@ function writeVelocity(walker: Walker): void {
 
 function writeState(walker: Walker): void {
   walker.grounded = characterController.grounded
-  if ('height' in walker) walker.height = characterController.shape.height
-  if ('tick' in walker) walker.tick = characterController.tick + 1
+  if (has.height) walker.height = characterController.shape.height
+  if (has.tick) walker.tick = characterController.tick + 1
 }

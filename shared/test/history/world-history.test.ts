@@ -131,6 +131,21 @@ it('a tick cache frees what a burst of reads has made, and replaces what a burst
   expect(cache.size).toBe(3)
 })
 
+it('a tick cache reuses a pinned object for the next tick of its slot, and frees it once it is no longer pinned', () => {
+  const cache = new TickCache(10, 2, () => ({}))
+  const pinned = Array.from({ length: 10 }, (_, tick) => cache.add(tick, 10, true))
+  for (let tick = 10; tick < 400; tick++) {
+    cache.age()
+    expect(cache.add(tick, 10, true)).toBe(pinned[tick % 10])
+  }
+  expect([cache.size, cache.find(389), cache.find(390)]).toEqual([10, undefined, pinned[0]])
+  for (let tick = 400; tick < 700; tick++) {
+    cache.age()
+    cache.add(tick, 10)
+  }
+  expect(cache.size).toBe(3)
+})
+
 const eventsOf = (log: EventLog, tick: number) => log.ints.slice(log.at(tick, 0), log.at(tick, log.count(tick))).join()
 
 it('a packed event log has what a plain one has, in any order of ticks', async () => {

@@ -66,13 +66,11 @@ export class DelayBuffer {
   /** Adds the state after `tick`, which has just run, or which an idle period has left out. */
   keep(tick: number): void {
     const { history, blocks } = this
-    const stored = history.find(tick)
-    const world = stored ?? this.sim.world.ints
-    if (stored === undefined || !history.packed.has(tick)) history.packed.put(tick, world)
+    if (!history.hasPacked(tick)) history.packed.put(tick, history.find(tick) ?? this.sim.world.ints)
     this.window.add(tick)
     this.keepEvents(tick)
     if (blocks === undefined || tick % this.everyTicks !== 0) return
-    this.keepHandles(tick, this.copyBlocks(world))
+    this.keepHandles(tick, this.copyBlocks(history.find(tick) ?? this.sim.world.ints))
     this.ageBlocks(blocks, tick)
   }
 

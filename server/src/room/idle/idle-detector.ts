@@ -7,12 +7,15 @@
 import { hasPrivateChanges, isSameWorld, layoutOf, type SnapshotLayout } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
 import { seatInput } from '../match/seat-presence.ts'
-import { differInPublic, hasSecrets } from '../snapshots/public-state.ts'
+import { findPublicDifference, hasSecrets } from '../snapshots/public-state.ts'
 
 export const WORLD_CHANGES = 'the world changes'
+const NO_TICK = -2
+
+type WatchedMatch = Pick<Match, 'game' | 'sim' | 'history' | 'tick'>
 
 export class IdleDetector {
-  readonly #match: Match
+  readonly #match: WatchedMatch
   readonly #layout: SnapshotLayout
   readonly #hasSecrets: boolean
   /** By seat: the first tick with what that player sees now. */
@@ -20,8 +23,12 @@ export class IdleDetector {
   #isForAll = false
   /** The world before the tick, if it differs from the present world. */
   #before: Int32Array | undefined
+  /** A public integer that has changed in `#movingTick`, and its value then. What moves usually goes on moving. */
+  #movingAt = 0
+  #movingValue = 0
+  #movingTick = NO_TICK
 
-  constructor(match: Match) {
+  constructor(match: WatchedMatch) {
     this.#match = match
     this.#layout = layoutOf(match.game)
     this.#hasSecrets = hasSecrets(match.game)
@@ -35,20 +42,34 @@ export class IdleDetector {
   check(forbidden: string): string {
     const { game, sim, history, tick } = this.#match
     const { events, commands, context, world } = sim
-    const before = history.find(tick - 1)
     const unsteady = context.unsteady || (world.timerReads?.hasReadTimeLeft ? 'game code reads a running timer' : '')
     if (world.timerReads !== undefined) world.timerReads.hasReadTimeLeft = false
     this.#isForAll = true
-    if (forbidden !== '' || before === undefined) return forbidden || WORLD_CHANGES
+    if (forbidden !== '') return forbidden
+    // This spares unpacking the previous tick.
+    if (this.#movingTick === tick - 1 && world.ints[this.#movingAt] !== this.#movingValue) {
+      this.#noteMoving(this.#movingAt)
+      return WORLD_CHANGES
+    }
+    const before = history.find(tick - 1)
+    if (before === undefined) return WORLD_CHANGES
     const changes = !isSameWorld(game, before, world.ints)
     const emits = events.count(tick) > 0
     // A secret can decide whether a step reads the tick or a random number. An idle client still predicts its steps.
     const isUnsteady = unsteady !== '' && !this.#hasSecrets
-    this.#isForAll = emits || isUnsteady || (changes && differInPublic(game, before, world.ints))
+    const movingAt = changes ? findPublicDifference(game, before, world.ints) : -1
+    if (movingAt >= 0) this.#noteMoving(movingAt)
+    this.#isForAll = emits || isUnsteady || movingAt >= 0
     this.#before = changes ? before : undefined
     if (changes) return WORLD_CHANGES
     if (emits) return 'an event is emitted'
     return commands.length > 0 ? 'a step sends a command' : unsteady
+  }
+
+  #noteMoving(at: number): void {
+    this.#movingAt = at
+    this.#movingValue = this.#match.sim.world.ints[at] as number
+    this.#movingTick = this.#match.tick
   }
 
   /** Call this after `check`, in each tick. Returns the first tick with what the player sees now. */

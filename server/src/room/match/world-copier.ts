@@ -6,6 +6,8 @@ import { type CompiledEntity, HEADER_COUNTS, isCopiedWhole, tablesBase, type Wor
 
 /** The views cover this many more rows than are in use, and a quarter, so that they are rarely replaced. */
 const SPARE_ROWS = 64
+/** A loop copies this many rows sooner than a call of `set`. */
+const FEW_ROWS = 24
 
 export class WorldCopier {
   readonly #world: World
@@ -26,7 +28,10 @@ export class WorldCopier {
       const type = game.entities[index] as CompiledEntity
       const count = ints[HEADER_COUNTS + index] as number
       const oldCount = to[HEADER_COUNTS + index] as number
-      if (count === 0 && oldCount === 0) continue
+      if (count <= FEW_ROWS && oldCount <= FEW_ROWS) {
+        copyRows(type, Math.max(count, oldCount), ints, to)
+        continue
+      }
       const views = this.#viewsOf(type, count)
       for (let column = 0; column < views.length; column++) {
         const start = type.base + column * type.rows
@@ -51,4 +56,9 @@ export class WorldCopier {
     this.#columns[index] = views
     return views
   }
+}
+
+function copyRows({ base, rows, columns }: CompiledEntity, count: number, from: Int32Array, to: Int32Array): void {
+  for (let column = 0; count > 0 && column < columns; column++)
+    for (let at = base + column * rows, end = at + count; at < end; at++) to[at] = from[at] as number
 }

@@ -262,10 +262,10 @@ export class RoomOutput {
 
   /** Sends an extra snapshot for entities that live only between two usual ones. An overloaded room sends none. */
   private sendShortLived(tick: number): void {
-    const { replication, players, time } = this.parts
+    const { replication, players, time, match } = this.parts
     if (time.pace.governor.level > 0) return
     replication.uncommittedTicks = Math.max(0, tick - this.parts.commit.loggedTick)
-    replication.sendShortLived(players, tick, time.nowMs(), time.dueMs(tick))
+    replication.sendShortLived(players, tick, match.sim.world.ints, time.nowMs(), time.dueMs(tick))
   }
 
   private sendSnapshots(tick: number, behind: number): void {

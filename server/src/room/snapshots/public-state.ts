@@ -22,24 +22,31 @@ export function declaresSecrets({ entities, levels, state }: CompiledGame): bool
 
 /** Both worlds must be settled, and their lists, texts and grids must be in the same store. */
 export function differInPublic(game: CompiledGame, a: Int32Array, b: Int32Array): boolean {
-  const { entities, levels, seatBase, seatRows } = game
-  if (a[HEADER_SEED] !== b[HEADER_SEED] || differ(a, b, HEADER_COUNTS, entities.length)) return true
-  if (differ(a, b, seatBase + SEAT_PRESENT * seatRows, seatRows)) return true
-  for (let n = 0; n < levels.length; n++) {
-    const isSent = levels[n]?.shared === true && levels[n]?.isPublic === true
-    if (isSent && differ(a, b, seatBase + (SEAT_LEVELS + n) * seatRows, seatRows)) return true
-  }
-  for (let index = 0; index < entities.length; index++) {
-    const { base, rows, columns, fields } = entities[index] as CompiledEntity
-    for (let column = 0; column < columns; column++) {
-      const isPublic = column < BUILT_IN_COLUMNS || fields[column - BUILT_IN_COLUMNS]?.field.visibility === 'public'
-      if (isPublic && differ(a, b, base + column * rows, a[HEADER_COUNTS + index] ?? 0)) return true
-    }
-  }
-  return false
+  return findPublicDifference(game, a, b) >= 0
 }
 
-function differ(a: Int32Array, b: Int32Array, start: number, length: number): boolean {
-  for (let at = start; at < start + length; at++) if (a[at] !== b[at]) return true
-  return false
+/** Returns the index of a public integer in which the worlds differ, or -1. It prefers the fields of entities. */
+export function findPublicDifference(game: CompiledGame, a: Int32Array, b: Int32Array): number {
+  const { entities, levels, seatBase, seatRows } = game
+  let at = -1
+  for (let index = 0; at < 0 && index < entities.length; index++) {
+    const { base, rows, columns, fields } = entities[index] as CompiledEntity
+    for (let column = 0; at < 0 && column < columns; column++) {
+      const isPublic = column < BUILT_IN_COLUMNS || fields[column - BUILT_IN_COLUMNS]?.field.visibility === 'public'
+      if (isPublic) at = findDifference(a, b, base + column * rows, a[HEADER_COUNTS + index] ?? 0)
+    }
+  }
+  if (at < 0) at = findDifference(a, b, HEADER_SEED, 1)
+  if (at < 0) at = findDifference(a, b, HEADER_COUNTS, entities.length)
+  if (at < 0) at = findDifference(a, b, seatBase + SEAT_PRESENT * seatRows, seatRows)
+  for (let n = 0; at < 0 && n < levels.length; n++) {
+    const isSent = levels[n]?.shared === true && levels[n]?.isPublic === true
+    if (isSent) at = findDifference(a, b, seatBase + (SEAT_LEVELS + n) * seatRows, seatRows)
+  }
+  return at
+}
+
+function findDifference(a: Int32Array, b: Int32Array, start: number, length: number): number {
+  for (let at = start; at < start + length; at++) if (a[at] !== b[at]) return at
+  return -1
 }

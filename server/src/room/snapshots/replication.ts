@@ -177,12 +177,19 @@ export class Replication {
   }
 
   /**
-   * Call this at the end of the tick after `tick`, before its `prepare`. If it has ended an entity that a client has never
+   * Call this at the end of the tick after `tick`, with the `world` after it, and before its `prepare`. If it has ended an entity that a client has never
    * got, sends this client the snapshot of `tick`, too. That comes in time, because screens show others in the past.
    */
-  sendShortLived(players: readonly ServerPlayer[], tick: number, nowMs: number, dueMs: number): void {
+  sendShortLived(
+    players: readonly ServerPlayer[],
+    tick: number,
+    world: Int32Array,
+    nowMs: number,
+    dueMs: number,
+  ): void {
     const { shortLived, history, interest } = this
     const every = this.game.ticksPerSnapshot
+    if (!shortLived.mayHaveEnded(tick + 1, world)) return
     if (tick % every === 0 && (interest === undefined || this.batchTicks === every)) return
     const earlier = history.find(tick - every + 1)
     const last = history.find(tick)

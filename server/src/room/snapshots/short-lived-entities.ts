@@ -11,6 +11,9 @@ export class ShortLivedEntities {
   readonly rows: Uint16Array
   private readonly ids: Int32Array
   private readonly entities: readonly CompiledEntity[]
+  /** For each type: how many entities it had in `seenTick`, and then their ids. */
+  private readonly seen: readonly Int32Array[]
+  private seenTick = -1
 
   constructor({ entities }: CompiledGame) {
     const max = entities.reduce((sum, { grid, max }) => sum + (grid === undefined ? max : 0), 0)
@@ -18,6 +21,26 @@ export class ShortLivedEntities {
     this.types = new Uint16Array(max)
     this.rows = new Uint16Array(max)
     this.ids = new Int32Array(max)
+    this.seen = entities.map(({ rows }) => new Int32Array(1 + rows))
+  }
+
+  /** Looks at the world after `tick`. Returns false if that tick has surely ended no entity, so that `find` is needless. */
+  mayHaveEnded(tick: number, world: Int32Array): boolean {
+    let mayHaveEnded = tick !== this.seenTick + 1
+    this.seenTick = tick
+    for (let index = 0; index < this.entities.length; index++) {
+      const { base, rows } = this.entities[index] as CompiledEntity
+      const seen = this.seen[index] as Int32Array
+      const ids = base + COLUMN_ID * rows
+      const count = world[HEADER_COUNTS + index] as number
+      const seenCount = seen[0] as number
+      let row = 0
+      while (row < seenCount && row < count && seen[1 + row] === world[ids + row]) row++
+      if (row < seenCount) mayHaveEnded = true
+      for (; row < count; row++) seen[1 + row] = world[ids + row] as number
+      seen[0] = count
+    }
+    return mayHaveEnded
   }
 
   /** Finds the entities of `last` that are neither in the `earlier` snapshot nor in the `next`. */
