@@ -1,3 +1,4 @@
+// @module-tag long
 /** A single server's journal records one state per write, for ticks that change only the world. */
 import { defineGame, int, list } from '@tickmesh/shared'
 import { expect, it } from 'vitest'
