@@ -250,7 +250,8 @@ export class Simulation {
 
   #lockUnpredicted(): void {
     const { tables } = this.world
-    const isByOwner = this.game.predict === 'own' && !this.game.attachments
+    // Attachments and physics also write through objects between the steps.
+    const isByOwner = this.game.predict === 'own' && !this.game.attachments && !this.game.physics
     for (let index = 0; index < tables.length; index++) {
       const table = tables[index] as Table
       if (table.type.grid !== undefined) continue

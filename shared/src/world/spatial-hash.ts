@@ -230,7 +230,7 @@ class SpatialHash implements SpatialIndex, Candidates {
     this.#lists ??= new SpatialHashBuckets(this.#type.rows)
     const lists = this.#lists
     const count = this.#count()
-    if (this.#linked === NONE || count > lists.mask) {
+    if (this.#linked === NONE || count < this.#linked || count > lists.mask) {
       lists.clear(count)
       this.#linked = 0
     }

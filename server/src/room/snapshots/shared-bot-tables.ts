@@ -39,7 +39,7 @@ export class SharedBotTables {
   readonly world: World
   readonly types: readonly CompiledEntity[]
   readonly #match: Match
-  /** By type and seat: 1 if the seat owns an entity, now or in the copy. Its bot must see that entity in the present. */
+  /** By type and seat: 1 if the seat owns an entity, now or in the copy. Its bot predicts that entity, and may shoot from it. */
   readonly #owns: Uint8Array
   #updatedTick = -2
   #firstTick = 0
@@ -65,9 +65,8 @@ export class SharedBotTables {
     if (tick !== this.#updatedTick + 1) this.#firstTick = firstTick
     this.#updatedTick = tick
     const { world, types } = this
-    const isPresent = predictsAll(game)
     const viewTick = Math.min(tick, Math.max(tick - game.ticksPerSnapshot, window.oldestView + 1, this.#firstTick))
-    const source = isPresent ? sim.world.ints : history.find(viewTick)
+    const source = predictsAll(game) ? sim.world.ints : history.find(viewTick)
     if (source === undefined) return
     world.tick = tick
     world.level = sim.world.level
@@ -80,7 +79,6 @@ export class SharedBotTables {
         if (field.visibility === 'server')
           world.ints.fill(field.initial, offset, offset + world.table(type.index).count)
       }
-      if (isPresent) continue
       this.#noteOwners(type, source)
       this.#noteOwners(type, sim.world.ints)
     }
