@@ -184,7 +184,14 @@ describe('the screen', () => {
       }
       expect(frames(OWN)).toEqual(frames())
     })
-    await fc.assert(property, { numRuns: 40 })
+    // A new boat of the player shifts the rows, and the despawned boat 3 is then written over the next one's copy.
+    const shifted = [
+      [0, 0, 3, 3],
+      [0, 0, 0, 0],
+      [9, 9, 0, 0],
+      [9, 9, 9, 9],
+    ].map((first) => ({ owner: 0, x: 1, changes: [...first, 9, 9, 9, 9] }))
+    await fc.assert(property, { numRuns: 40, examples: [[shifted]] })
   })
 
   it('returns false if a snapshot of the view stamp is missing, and its views cannot be changed', () => {
