@@ -7,7 +7,8 @@ import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import type { StartedServer, Transport } from '../../src/load/messages.ts'
 
 export async function serveRoom(room: new () => Room, library: Transport = 'ws'): Promise<StartedServer> {
-  const http = library === 'ws' ? createServer() : undefined
+  // A join fails if its request meets a connection that the server is just closing as idle.
+  const http = library === 'ws' ? createServer({ keepAliveTimeout: 600_000 }) : undefined
   const transport = http
     ? new WebSocketTransport({ server: http })
     : new (await import('./colyseus-uws-transport.ts')).LoopbackUwsTransport()
