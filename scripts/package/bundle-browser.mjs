@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'rolldown'
-import { entryName, licensesOf } from './bundle-server.mjs'
+import { entryName, licensesOf, READABLE_OUTPUT } from './bundle-server.mjs'
 
 /** The entry points that need no other package of the author's. A page maps each of their names to the one file. */
 const ENTRIES = ['index', 'client', 'controls/index', 'canvas/index', 'sound/index', 'phaser/index']
@@ -32,7 +32,7 @@ async function bundleForVite(root) {
     treeshake: { moduleSideEffects: 'no-external' },
     checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     preserveEntrySignatures: 'strict',
-    output: { dir, chunkFileNames: 'chunk-[name]-[hash].js', comments: false, minifyInternalExports: false },
+    output: { dir, chunkFileNames: 'chunk-[name]-[hash].js', ...READABLE_OUTPUT },
   })
   const chunks = output.filter((file) => file.type === 'chunk')
   for (const { fileName, isEntry, imports, dynamicImports } of chunks) {

@@ -13,6 +13,13 @@ import { Visitor } from 'rolldown/utils'
  */
 const INLINED = /^(?:openskill|uqr)$/
 
+/** Stack traces show this code. Node loads it sooner if it is all ASCII, and keeps it in half the memory. */
+export const READABLE_OUTPUT = {
+  comments: false,
+  minifyInternalExports: false,
+  minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+}
+
 /** What `cli/main.ts` imports after it has switched to the bundle. */
 const COMMAND_FILES = [
   'cli/start.js',
@@ -125,8 +132,7 @@ export async function bundleServer(root) {
       output: {
         dir,
         chunkFileNames: `${name}-[name].js`,
-        comments: false,
-        minifyInternalExports: false,
+        ...READABLE_OUTPUT,
         codeSplitting: { groups: [{ name: 'core', test: /cli.start\.js$/ }] },
       },
     })
