@@ -4,6 +4,7 @@ import { RoomHost, type Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
 import { createLinkPair, type EpochTriple, Impairment, type Link, VirtualScheduler } from '@tickmesh/shared/internal'
 import { pilot } from '../../bench/src/lab/pilot.ts'
+import { NOT_OWNER } from '../../server/src/cluster/hosting/running-rooms.ts'
 import { type Battery, batteryRules, makeBattery } from '../games/battery-game.ts'
 import type { LateServer } from '../netcode/late-server.ts'
 
@@ -70,6 +71,7 @@ export class MigratingMatch<S extends Shape> {
   readonly #replica
   readonly #firstLinks: Link[] = []
   #hasFailed = false
+  #leadsToSecond = false
   #links = 0
 
   constructor(played: Played<S>, conditions: MoveConditions) {
@@ -112,6 +114,19 @@ export class MigratingMatch<S extends Shape> {
     to.restoreRoom(ROOM, { epoch: SECOND_EPOCH, created: {}, standby: standbyStream() }, this.#replica, late)
     await this.run(1)
     from.handOver(ROOM, { url: SECOND_URL, epoch: SECOND_EPOCH })
+  }
+
+  /** Like `move`, with `--ingress proxy`: the players reconnect afterwards, and the same URL then leads to the second shard. */
+  async moveBehindProxy(): Promise<void> {
+    const room = this.#room
+    await this.#runUntil(() => room.lifecycle.bestStopMs(this.#time.now()) <= this.#time.now())
+    const { late } = room.lifecycle.stop()
+    await this.run(this.#conditions.handoffMs ?? 1)
+    const start = { epoch: SECOND_EPOCH, created: {}, standby: standbyStream() }
+    this.#second.runner.restoreRoom(ROOM, start, this.#replica, late)
+    this.#leadsToSecond = true
+    room.seats.redial(NOT_OWNER)
+    this.#first.runner.dropRoom(ROOM, NOT_OWNER)
   }
 
   /** Ends the first shard without a word. After `afterMs`, the second one continues from its copy. */
@@ -204,7 +219,7 @@ export class MigratingMatch<S extends Shape> {
 
   async #dial(url: string, link?: string): Promise<Link> {
     const { seed, rttMs, fartherMs = 0, ordered = link !== 'webrtc', loss = 0, processes } = this.#conditions
-    const isSecond = url === SECOND_URL
+    const isSecond = url === SECOND_URL || this.#leadsToSecond
     const tripMs = rttMs + (isSecond ? fartherMs : 0)
     await new Promise<void>((resolve) => this.#time.at(this.#time.now() + DIAL_TRIPS * tripMs, resolve))
     // Like a real standby, the second shard lets a client wait until it has the room.

@@ -136,7 +136,8 @@ export function button(): HeldInput<boolean, false> {
 
 /**
  * A single action, such as a shot or a jump. It counts even if the press is shorter than a tick. In a step,
- * `input.fire` is the number of presses in this tick, so `if (input.fire)` works.
+ * `input.fire` is the number of presses in this tick, so `if (input.fire)` acts once for all of them. After a stall,
+ * such as a reconnect, there are often several.
  *
  *     input: { kick: press() }
  *
