@@ -81,6 +81,11 @@ export class PolledSocket {
     if (length > 0) this.#frames.read(buffer, isTwo ? length - firstEnd : length)
   }
 
+  /** See `Link.prefetch`. */
+  prefetch(): number {
+    return this.#socket.destroyed || this.#socket.writableLength > 0 || !this.#frames.isBetweenMessages ? 0 : 1
+  }
+
   returnToLoop(): void {
     if (this.#kernel === undefined) return
     this.#kernel = undefined

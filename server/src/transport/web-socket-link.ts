@@ -16,7 +16,7 @@ export abstract class WebSocketLink<Options extends WebSocketLinkOptions = WebSo
   readonly ordered = true
   protected readonly options: Options
   protected isEnded = false
-  private receiver: LinkReceiver | undefined
+  protected receiver: LinkReceiver | undefined
 
   constructor(options: Options) {
     this.options = options

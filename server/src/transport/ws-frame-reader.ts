@@ -49,10 +49,13 @@ export class WsFrameReader {
     this.#receiver = receiver
   }
 
+  get isBetweenMessages(): boolean {
+    return this.#payloadLeft === 0 && this.#headerSeen === 0 && !this.#inFragments
+  }
+
   read(chunk: Buffer, length = chunk.length): void {
-    const between = this.#payloadLeft === 0 && this.#headerSeen === 0 && !this.#inFragments
     this.#memory.isInUse = true
-    const at = between ? this.#readWhole(chunk, length) : 0
+    const at = this.isBetweenMessages ? this.#readWhole(chunk, length) : 0
     if (at < length) {
       const rest = chunk.subarray(at, length)
       this.#follow(rest)

@@ -33,6 +33,8 @@ export interface LinkReceiver {
   onClose(reason: CloseReason, isCut?: boolean): void
   /** The peer has answered `ping`. */
   onPong?(): void
+  /** See `Link.prefetch`. */
+  prefetch?(): number
 }
 
 /** When the messages arrived that `Link.poll` delivers. It is an object, because a fraction as an argument would allocate. */
@@ -67,6 +69,11 @@ export interface Link {
    * Undefined if this kind of link always delivers at once.
    */
   poll?(arrival: PolledArrival, pollsAgain: boolean): void
+  /**
+   * Returns any small integer, computed from the objects that `poll` and `send` use. If the owner first calls this for all
+   * its links, the processor fetches their memory side by side. It changes nothing.
+   */
+  prefetch?(): number
   /** Sends the reason to the peer, and ends the link. Further calls do nothing. */
   close(reason: CloseReason): void
 }

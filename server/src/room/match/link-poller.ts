@@ -9,6 +9,9 @@ const MAX_INTERVAL_MS = 100
 /** Each read delays the tick by some microseconds. Further connections deliver their messages at once. */
 const MAX_LINKS = 256
 
+/** What `prefetch` has read is stored here, so that the compiler does not remove the reads. */
+const sink = new Int32Array(1)
+
 export class LinkPoller {
   /** Describes the message that is being delivered. Outside of a poll, that has arrived just now. */
   readonly arrival: PolledArrival = { waitedMs: 0, isExact: true }
@@ -52,6 +55,7 @@ export class LinkPoller {
   private pollAll(pollsAgain: boolean): void {
     const { links, arrival } = this
     this.isPromised = pollsAgain
+    for (let i = 0; i < links.length; i++) sink[0] = links[i]?.prefetch?.() ?? 0
     // A message may stop the polls, by ending the room.
     for (let i = 0; i < links.length; i++) links[i]?.poll?.(arrival, this.isPromised)
     this.endPoll()
