@@ -7,7 +7,6 @@ import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TLSSocket } from 'node:tls'
 import { otherRuntime } from '../platform/detect-js-runtime.ts'
-import type { BufferSend } from './buffer-send.ts'
 
 const NONE = -1
 
@@ -19,20 +18,10 @@ export function descriptorOf(socket: Duplex): number {
   return typeof handle?.fd === 'number' ? handle.fd : NONE
 }
 
-/**
- * Writes as many of the first `length` bytes as the system takes without waiting, and returns their number. `send`, if
- * given, must send from `bytes`.
- */
-export function writeAtOnce(
-  socket: Duplex,
-  descriptor: number,
-  bytes: Uint8Array,
-  length: number,
-  send?: BufferSend,
-): number {
+/** Writes as many of the first `length` bytes as the system takes without waiting, and returns their number. */
+export function writeAtOnce(socket: Duplex, descriptor: number, bytes: Uint8Array, length: number): number {
   // Bytes that wait in the stream come first. And the descriptor of a closed socket may belong to another socket by now.
   if (descriptor < 0 || socket.writableLength > 0 || !socket.writable) return 0
-  if (send !== undefined) return send(descriptor, length)
   try {
     return writeSync(descriptor, bytes, 0, length)
   } catch {

@@ -3,7 +3,6 @@
  * message is copied, so the caller can reuse its bytes at once. Hot path: runs once per sent message.
  */
 import type { Duplex } from 'node:stream'
-import { sendFrom } from './buffer-send.ts'
 import { writeAtOnce } from './direct-socket-write.ts'
 
 const FINAL_BINARY = 0x82
@@ -14,7 +13,6 @@ const MAX_STRING_BYTES = 16_000
 
 export class WsFrameWriter {
   readonly #scratch = Buffer.allocUnsafeSlow(MAX_STRING_BYTES + 4)
-  readonly #sendScratch = sendFrom(this.#scratch)
 
   /**
    * `descriptor` is that of `descriptorOf(socket)`. Returns false if the socket has more unsent bytes than its high-water
@@ -27,7 +25,7 @@ export class WsFrameWriter {
     const start = writeHead(frame, length)
     const end = start + length
     frame.set(bytes, start)
-    const sent = writeAtOnce(socket, descriptor, frame, end, isString ? this.#sendScratch : undefined)
+    const sent = writeAtOnce(socket, descriptor, frame, end)
     if (sent === end) return true
     return isString
       ? socket.write(frame.toString('latin1', sent, end), 'latin1')

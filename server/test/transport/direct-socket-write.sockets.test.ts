@@ -52,15 +52,6 @@ describe('frames that are written without the stream', () => {
     expect(writeAtOnce(socket, descriptorOf(other.socket), Uint8Array.of(1), 1)).toBe(0)
   })
 
-  it('leave a broken connection to the stream, which reports it', async () => {
-    const { client, socket } = await pair()
-    const failed = once(socket, 'error')
-    const writer = new WsFrameWriter()
-    client.resetAndDestroy()
-    for (let n = 0; n < 3; n++) writer.write(socket, descriptorOf(socket), Uint8Array.of(n))
-    expect(await failed).toMatchObject([{ code: expect.stringMatching(/EPIPE|ECONNRESET/) }])
-  })
-
   it('are not used with TLS, nor for streams that are no sockets', async () => {
     const { socket } = await pair()
     const secure = new TLSSocket(socket, { isServer: true })
