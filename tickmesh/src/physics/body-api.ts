@@ -91,7 +91,8 @@ export function push(
     !fill(call, world, impulses.point, 0, point.x, point.y, type.position.length === 3 ? (point.z ?? 0) : 0)
   )
     return
-  impulses.angular.fill(0)
+  // `fill` is a call into the runtime, which is slow for three numbers.
+  for (let axis = 0; axis < 3; axis++) impulses.angular[axis] = 0
   impulses.apply(type, world, entity as View, point !== undefined)
 }
 

@@ -59,7 +59,7 @@ export class DitheredRounding {
       codec.write(after, values.ints, codec.packed, at, false)
       return
     }
-    this.#dropNoise(type)
+    if (type.gravity !== 0) this.#dropNoise(type)
     this.#sharpenPosition()
     const spins = !isZeroAt(this.#before, SPIN)
     for (let i = 0; i < codec.width; i++) {

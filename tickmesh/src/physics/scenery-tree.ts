@@ -61,14 +61,22 @@ export class SceneryTree {
   }
 }
 
-function meetsNode({ boxes, planes }: Nodes, node: number, reach: Float64Array, at: number): boolean {
+function meetsNode({ boxes, planes, ends }: Nodes, node: number, reach: Float64Array, at: number): boolean {
+  for (let axis = 0; axis < 3; axis++) {
+    if ((boxes[node * BOX_LENGTH + axis] ?? 0) > (reach[at + 3 + axis] ?? 0)) return false
+    if ((boxes[node * BOX_LENGTH + 3 + axis] ?? 0) < (reach[at + axis] ?? 0)) return false
+  }
+  const isLeaf = ends[node] === node + 1
+  return !isLeaf || meetsPlane(planes, node, reach, at)
+}
+
+function meetsPlane(planes: Float32Array, node: number, reach: Float64Array, at: number): boolean {
   // How far the reach's lowest and highest corner are above the plane.
   let lowest = -(planes[node * PLANE_LENGTH + 3] ?? 0)
   let highest = lowest
   for (let axis = 0; axis < 3; axis++) {
     const min = reach[at + axis] ?? 0
     const max = reach[at + 3 + axis] ?? 0
-    if ((boxes[node * BOX_LENGTH + axis] ?? 0) > max || (boxes[node * BOX_LENGTH + 3 + axis] ?? 0) < min) return false
     const normal = planes[node * PLANE_LENGTH + axis] ?? 0
     lowest += Math.min(normal * min, normal * max)
     highest += Math.max(normal * min, normal * max)

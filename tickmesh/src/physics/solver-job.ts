@@ -69,7 +69,7 @@ export class IslandJobBuilder {
     const jobOf = this.#jobOf
     const slices = this.#slices
     this.count = UNSTEERED + 1
-    slices.fill(1, 0, count)
+    for (let body = 0; body < count; body++) slices[body] = 1
     for (let body = 0; hasFastBodies && body < count; body++) {
       const root = roots[body] ?? 0
       slices[root] = Math.max(slices[root] ?? 0, counts[body] ?? 0)
