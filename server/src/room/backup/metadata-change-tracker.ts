@@ -55,7 +55,7 @@ export class MetadataChangeTracker {
     const { tickZeroMs } = parts.time
     const { now } = parts.match.attributes
     const players = parts.seats.players
-    notes.length = 0
+    if (notes.length > 0) notes.length = 0
     if (tickZeroMs !== this.tickZeroMs) {
       this.tickZeroMs = tickZeroMs
       notes.push(['epoch', tickZeroMs])

@@ -7,10 +7,18 @@ import { parsePrior } from './compression-prior.ts'
 import { applyLearnedPrior } from './learned-prior.ts'
 import { AGE_CLASSES, type SnapshotLayout } from './snapshot-layout.ts'
 
-/** The start values of the bit models from the index `from` on. */
-interface Section {
-  readonly from: number
-  readonly start: ModelTable
+/** The parts of a table of start values that a body needs: the shared one, and one for each age. */
+interface BodyStart {
+  readonly shared: ModelTable
+  readonly ages: readonly ModelTable[]
+}
+
+function bodyStartOf({ sharedModels, tailModels, ageModels }: SnapshotLayout, models: ModelTable): BodyStart {
+  const ages = Array.from({ length: AGE_CLASSES }, (_, age) => {
+    const from = sharedModels + tailModels + age * ageModels
+    return models.subarray(from, from + ageModels)
+  })
+  return { shared: models.subarray(0, sharedModels), ages }
 }
 
 export class EntropyModels {
@@ -18,26 +26,24 @@ export class EntropyModels {
   /** Index of the first bit model for private fields. */
   readonly tailBase: number
   readonly #prior: ModelTable
-  /** The start values for bodies: those of `#prior`, with the changes of `#learned`. */
+  /** The values of `#prior`, with the changes of `#learned`. */
   readonly #start: ModelTable
   #learned: Uint8Array | undefined
-  readonly #shared: ModelTable
   readonly #tail: ModelTable
-  readonly #ages: readonly Section[]
+  /** Kill cams use no learned prior. They alternate with snapshots that do, so both starts are kept. */
+  readonly #plainStart: BodyStart
+  readonly #learnedStart: BodyStart
 
   /** Throws BAD_DEFINITION if the game's `prior` is damaged or does not fit the game's definition. */
   constructor(layout: SnapshotLayout, table: ModelTable = new Uint32Array(layout.modelCount)) {
-    const { game, sharedModels, tailModels, ageModels } = layout
+    const { game, sharedModels, tailModels } = layout
     this.#prior = game.prior !== '' ? parsePrior(game.prior, layout.modelCount).models : layout.untrained
     this.#start = this.#prior.slice()
     this.table = table
     this.tailBase = sharedModels
-    this.#shared = this.#start.subarray(0, sharedModels)
     this.#tail = this.#prior.subarray(sharedModels, sharedModels + tailModels)
-    this.#ages = Array.from({ length: AGE_CLASSES }, (_, age) => {
-      const from = sharedModels + tailModels + age * ageModels
-      return { from, start: this.#start.subarray(from, from + ageModels) }
-    })
+    this.#plainStart = bodyStartOf(layout, this.#prior)
+    this.#learnedStart = bodyStartOf(layout, this.#start)
   }
 
   /**
@@ -46,13 +52,15 @@ export class EntropyModels {
    * never change.
    */
   beginBody(age: number, learned?: Uint8Array): number {
-    if (learned !== this.#learned) {
+    if (learned !== undefined && learned !== this.#learned) {
       this.#learned = learned
       this.#start.set(this.#prior)
-      if (learned !== undefined) applyLearnedPrior(learned, this.#start)
+      applyLearnedPrior(learned, this.#start)
     }
-    const { from, start } = this.#ages[age] as Section
-    this.table.set(this.#shared)
+    const { shared, ages } = learned === undefined ? this.#plainStart : this.#learnedStart
+    const start = ages[age] as ModelTable
+    const from = this.tailBase + this.#tail.length + age * start.length
+    this.table.set(shared)
     this.table.set(start, from)
     return from
   }
