@@ -34,7 +34,7 @@ const DEPLOYED: Entry = {
   title: 'Tickmesh as deployed',
   hz,
   against: 'colyseus',
-  serverGoal: 0.7,
+  serverGoal: 0.45,
   start: startDeployed,
 }
 
