@@ -1,3 +1,4 @@
+// @module-tag long
 /** With `--ingress proxy`, players reconnect after a live migration. Each press is applied once, or counted as lost. */
 import type { Rules } from '@tickmesh/server/host'
 import { defineGame, int, press } from '@tickmesh/shared'
