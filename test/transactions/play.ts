@@ -251,7 +251,9 @@ class Play implements Notes {
     const world = replica.match.sim.world.byName as unknown as WorldView<Game>
     this.noteChange('replica', { ...plainWorld(world), hash: replica.hash() })
     for (const [name, state] of Object.entries<RoomState>(ROOM_STATES)) {
-      const rows = replica.stateTables.rowsOf(state).map((row) => JSON.stringify(row))
+      // A failed call may have left a copy of a character in the rules' own variables, so its use still counts.
+      const undoable = (key: string, value: unknown) => (key === 'isUsed' ? undefined : value)
+      const rows = replica.stateTables.rowsOf(state).map((row) => JSON.stringify(row, undoable))
       this.noteChange(
         `replica's ${name}`,
         (UNORDERED.includes(name) ? rows.sort() : rows).map((row) => JSON.parse(row)),
