@@ -59,8 +59,12 @@ it('useHall logs in with the `auth` of its latest render, and keeps the room in 
   const tab = new Tab('http://game.test/')
   const hall = await show(() => {
     const [auth, logIn] = useState('wrong')
-    return { ...useHall(game, server.url, { auth, parameter: 'room' }), auth, logIn }
+    const [isMounted, setMounted] = useState(false)
+    useEffect(() => setMounted(true), [])
+    return { ...useHall(game, server.url, { auth, parameter: 'room' }), auth, logIn, isMounted }
   })
+  // StrictMode's trial unmount would cancel an earlier request. React runs the effects before any real click.
+  await soon(() => hall.now?.isMounted).toBe(true)
   hall.now?.create()
   await soon(() => hall.now?.error?.code).toBe('UNAUTHENTICATED')
   hall.now?.logIn('secret')
