@@ -61,7 +61,7 @@ interface Entrant extends Outcome {
 
 /** By default, a server sends this many states a second: 400 players at 20 Hz. The slowest one can still do that. */
 const STATES_PER_SECOND = 8000
-/** By then, a client of Tickmesh has found its lead. */
+/** A Tickmesh client needs up to this long to settle how early it sends its inputs. */
 const MAX_SETTLE_MS = 3000
 
 type Plan = ReturnType<typeof planOf>

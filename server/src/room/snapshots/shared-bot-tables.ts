@@ -39,7 +39,7 @@ export class SharedBotTables {
   readonly world: World
   readonly types: readonly CompiledEntity[]
   readonly #match: Match
-  /** By type and seat: 1 if the seat owns an entity, now or in the copy. Its bot predicts that entity, and may shoot from it. */
+  /** By type and seat: 1 if the seat owns such an entity. A bot predicts its own entities, so it cannot use the delayed copy. */
   readonly #owns: Uint8Array
   #updatedTick = -2
   #firstTick = 0
