@@ -140,6 +140,7 @@ export const parts: readonly Part[] = [
     pages: [
       page('manual/index.md', 'Overview', 'the pages of the manual'),
       page('manual/imports.md', 'What to import', 'all functions and the usual types, by entry'),
+      page('manual/guarantees.md', 'Guarantees', 'all that a game can rely on, each with its limit'),
       page('manual/definition.md', 'The game definition', 'options of `defineGame`, field types, inputs, motion'),
       page('manual/entities.md', 'Entities and tables', 'ids, owners, lookups and neighbour queries'),
       page('manual/steps.md', 'Steps', '`ctx`, what a step may write, stuns, execution order'),
