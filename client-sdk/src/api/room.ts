@@ -293,7 +293,7 @@ export interface Room<S extends Shape> {
    */
   leave(): Promise<void>
   /**
-   * Joins the same room again after it has ended, with the same options, as a new player. Retries for two minutes,
+   * Joins the same room again after it has ended, with the same options. Retries for two minutes,
    * because the server may be restarting. Resolves to a new room; this one stays closed.
    *
    *     room.onClose(({ code }) => {
@@ -303,6 +303,9 @@ export interface Room<S extends Shape> {
    * It tries every known address of the room and its lobby, and waits as long as a busy server asks. It rejects at once
    * if `retryOf` says 'never', as for SCHEMA_MISMATCH after a deploy: reload the page then. A lobby reservation needs
    * no new ticket, but its seat may be taken by now (ROOM_FULL).
+   *
+   * It rejects with REPLACED if a newer client of this account has the seat. A second call takes the seat, so make it
+   * only when the player asks.
    */
   joinAgain(options?: JoinAgainOptions): Promise<Room<S>>
   /** Where the rules have sent the player, once the room has ended with TRAVEL. `game` is the id of a game. */

@@ -146,6 +146,9 @@ export interface Lobby {
    * a `skill`, a similar skill matters more than fullness, and rooms that differ by more than `skillRange` (300) are left
    * out. A new room gets the seeker's attributes and skill. Two players who search at the same moment end up in one
    * room, also in a cluster.
+   *
+   * It passes over rooms for which `authenticate` refuses a player. On an overloaded server, it retries for 15 s, and
+   * then rejects with NOT_READY.
    */
   quickMatch(options?: MatchOptions): Promise<LobbyPlace>
   /**

@@ -51,6 +51,10 @@ export interface Accounts extends Leaderboards, CharacterEdits {
    *     await server.accounts.deliver<Order>(account, 'coins', { amount: 500 }, { id: payment.id })
    *
    * It rejects with `BAD_ARGUMENT` if there is no such handler, or if the id was used for something else.
+   * It rejects with `BAD_STATE` while 1,000 deliveries wait for the character.
+   *
+   * A character's deliveries run in the order in which they were stored, but none waits for one whose handler throws.
+   * They wait while the account is banned. If several games share the character, the first with the handler gets them.
    */
   deliver<Data>(account: string, name: string, data: Data, options: DeliverOptions): Promise<DeliverResult>
   /** Finds at most 50 accounts: by their id, by a login's id at its provider, or by a name prefix. */

@@ -210,8 +210,7 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   readonly agones?: boolean | AgonesOptions
   /**
    * Authenticates each player or spectator who enters a room or the lobby, or refuses it. Not called for players who
-   * reconnect, or whose ticket your own code has issued for that room. By default everyone may join: as a guest if the
-   * server has a database, and otherwise without an identity.
+   * reconnect, or whose ticket your own code has issued for that room. By default everyone may join, as a guest.
    *
    * It may take as long as `limits.handshakeMs`, and `limits.pendingAuthentications` calls may run at once. Its
    * `signal` aborts when the client disconnects.

@@ -12,11 +12,17 @@ export interface CharacterDefinition<Data extends object> {
   /**
    * Each function gets the data of the version before, and returns that of the next. Their number is the version, so only
    * add to the end: `[({ coins, ...rest }: { coins: number }) => ({ ...rest, gold: coins })]`.
+   *
+   * They also convert saved fields, which `upgrade.entities` cannot set. A property that the running version does not
+   * know stays in the save.
    */
   readonly migrations?: readonly ((old: never) => object)[]
   /**
    * The character's entries in leaderboards: `({ name, gold }) => ({ name, scores: { richest: gold } })`. A score of `null`
    * deletes the entry. Entries in other leaderboards stay.
+   *
+   * It may name 16 leaderboards. If it stops returning a score, the entry stays, so you can use a new name each week. A
+   * banned account is hidden until its ban ends.
    */
   boards?(data: Frozen<Data>): { readonly name: string; readonly scores: Readonly<Record<string, number | null>> }
 }
@@ -36,6 +42,7 @@ export interface Character<Data extends object> {
   /**
    * Changes the data of a player, or of several in one room. `edit` gets drafts, and must not be `async`. If it throws,
    * nothing changes. A change is saved atomically.
+   * What `edit` puts into a character is copied when it returns.
    *
    *     hero.change([ann, bob], (a, b) => { a.gold -= 5; b.gold += 5 })
    *

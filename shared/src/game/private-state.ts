@@ -16,11 +16,17 @@ export interface StateDefinition<State = unknown, View = unknown> {
   /**
    * Returns what a player sees: an object of plain data. `player` is undefined for a spectator. The result must depend
    * only on the arguments. Without this function, clients get nothing.
+   *
+   * It sees only the results of calls. If it throws, the client keeps its last view. A client has a change before the
+   * response to its request. Spectators get their view after their delay.
    */
   view?(state: Readonly<State>, player: Viewer | undefined): View
   /**
    * Convert the state of an earlier version, oldest first. Each gets a copy, and returns the next form. Add functions
    * only at the end: a room remembers how many it has passed.
+   *
+   * The server compares only the top-level properties with `initial`, so it does not notice a deeper change that lacks a
+   * migration. To remove the state from a game, add `'state'` to `upgrade.dropped`.
    */
   readonly migrations?: readonly ((old: never) => object)[]
 }

@@ -8,7 +8,8 @@ export interface RoomListing {
   /**
    * `closed` locks the room, for example because the match has begun: newcomers get ROOM_FULL, and `overflow` and quick
    * match take them elsewhere. Players who have a seat or a reservation, bots and spectators still get in. `open`
-   * unlocks it.
+   * unlocks it. An account that has left within 15 s may come back to a free seat, unless it was kicked. The lock
+   * survives migrations, restarts and sleep.
    */
   readonly state?: 'open' | 'closed'
   /** Values that players can filter by, such as `mode`, `map`, `skill` or `code`. They cannot be nested. */

@@ -198,6 +198,7 @@ export interface Player<S extends Shape = Shape> {
   /**
    * The player's team: a whole number from 1 on, or 0 for none, which a new player has. Teammates get each other's
    * `teamOnly` fields, from the next snapshot on. The game must have such a field. Players learn only of their own team.
+   * No player gets the `teamOnly` fields of an unowned entity, so let a member own the team's base.
    *
    * When a player changes team, its client and its former teammates' clients read the initial values again. A modified
    * client may remember the old ones. A player keeps its team through disconnects, failovers, live migrations and
@@ -305,6 +306,9 @@ export interface Room<S extends Shape = Shape> {
    *     room.attributes.chat.push(line)
    *
    * A call that leaves the attributes too large, or with a value that is not plain data, fails with `BAD_ARGUMENT`.
+   *
+   * You may keep an object that you have read here for a later call. Once it has been removed or replaced, a write to
+   * it throws `BAD_STATE`. Reading through these proxies is slow, so read an attribute before a hot loop.
    */
   readonly attributes: S['roomAttributes']
   /**
@@ -414,9 +418,12 @@ export interface Room<S extends Shape = Shape> {
   /**
    * Runs `rules.timers[name]` with `data` once, `ms` from now, rounded to whole ticks and at least one tick later. The
    * timer survives a crash, a deploy and a throw of its function. `data` is plain data of at most 1 kB, packed.
+   *
+   * An `async` function runs again after a throw only if it has changed nothing before its last `await`. After a crash
+   * during such a wait, it runs again, too.
    */
   schedule(name: string, ms: number, data?: unknown): Timer
-  /** Like `schedule`, but runs the function every `ms`. */
+  /** Like `schedule`, but runs the function every `ms`. After a throw, it counts from the next success, and makes up for no run. */
   scheduleEvery(name: string, ms: number, data?: unknown): Timer
   /**
    * Stops the timers of this name, or only those with equal `data`: `room.unschedule('explode', bomb.id)`. Returns
@@ -481,7 +488,7 @@ export interface Room<S extends Shape = Shape> {
    * progress.
    */
   rate(places: readonly number[]): boolean
-  /** Returns a random number, at least 0 and below 1, from the room's secret seed. */
+  /** Returns a random number, at least 0 and below 1, from the room's secret seed. A throw does not undo a draw. */
   random(): number
   /** Sends a warning to a player. The client receives it in `room.onNotice`, and should display it. */
   warn(player: Player<S>, message: string): void
@@ -498,6 +505,8 @@ export interface Room<S extends Shape = Shape> {
   /**
    * Sets how long a disconnected player keeps its seat: in ms since the disconnect, or until the `'match'` ends. It also
    * applies to players who are away now. `undefined` restores the server's default.
+   * A shorter time can remove them at once. A persistent room saves such seats, and their time runs while it sleeps. A
+   * player whose time is over leaves when the room next wakes.
    *
    *     room.setGrace('match') // when the cards are dealt
    */
@@ -510,6 +519,7 @@ export interface Room<S extends Shape = Shape> {
    *     if (!room.travel(player, { game: 'cave', room: 'cave-7' })) room.warn(player, 'The gate is stuck.')
    *
    * A call that also takes something from the player's character throws. Charge a toll in the destination's `onJoin`.
+   * To take is to lower a number, shorten a list, or clear or remove a value.
    *
    * With `keepPlaying` or React's hooks, the player also arrives:
    *
@@ -557,7 +567,8 @@ type CommandRules<S extends Shape> = {
  * - `onCreate`: the room closes. `onRestore`: the room resumes again, and ends if it keeps failing.
  *
  * Each stretch between two `await`s counts as one call. Change a character, a saved field or a persistent world only
- * in the last one, or `await room.save()` right after the change.
+ * in the last one, or `await room.save()` right after the change. `onCreate` and `onRestore` are exempt. Two functions
+ * that one promise wakes can fail together.
  */
 export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   onCreate?(room: Room<S>): unknown
@@ -648,6 +659,9 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    * Functions that `room.effect` runs, by name, outside of ticks. Each runs at least once, so a database or service
    * that gets the result must ignore an `id` that it has already seen. If a function throws or rejects, it runs again
    * after 1 s, 2 s, 4 s and so on, with at most 30 s in between.
+   *
+   * If the error has a `retryAfterMs`, such as from a `Retry-After` header, the effect waits that long instead. A call
+   * that hangs counts as failed after 60 s if it has a key, and otherwise only 10 minutes after its match.
    */
   readonly effects?: Effects
   /**
@@ -664,6 +678,7 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    *
    * The answer for a player with a character is saved with that character. If the player has left, the function runs in
    * the next room of this game that the player joins.
+   * If an operator drops such an effect, the function gets a refusal. Editing the character leaves its answers alone.
    *
    * A function without an effect gets what `server.accounts.deliver` sends under its name: see `Delivery`.
    */
@@ -689,6 +704,10 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    *
    * Loot an entity before you despawn it or change its owner: a later write to a saved field throws. Do not copy a
    * character into other fields by hand, because a deploy cannot convert such copies: see `upgrade.keepCopies`.
+   *
+   * Every field type except `entityRef` and `parentRef` can be saved. The values belong to the player, so an entity that
+   * `keepEntities` keeps loses them, and `onDispose` sees the initial values. Clients do not predict that an entity gets
+   * or loses them. A saved `timer` that is longer than its field now allows is shortened.
    */
   readonly savedFields?: { readonly [Name in EntityName<S>]?: readonly (keyof S['entities'][Name] & string)[] }
   /**
@@ -705,12 +724,16 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    * After 2,145,386,496 ticks, which are 414 waking days at 60 Hz, any room closes with ROOM_CLOSED. A persistent room
    * logs `world-near-limit` after half of that time. After it has closed, it wakes at tick 1 with its whole world, and
    * its timers keep their remaining time. If you have stored tick numbers, correct them in `onRestore`.
+   *
+   * The function must always give the same result for an id. If it stops naming a room, the world stays in the database.
+   * A running match that becomes persistent never replaces a saved world: that world wakes after the match.
    */
   readonly lasting?: boolean | ((room: string) => boolean)
   /**
    * The region in which a persistent room runs, such as `(id) => (id === 'harbour' ? 'us' : 'eu')`. Servers of other
    * regions redirect the room's players there. By default, or if this returns `undefined`, the room's home is the first
    * region that loads it. A server without `region` ignores this.
+   * After a change, a running room stays in its old region until it sleeps, and the new one answers `NOT_READY`.
    */
   readonly homeRegion?: string | ((room: string) => string | undefined)
   /**
