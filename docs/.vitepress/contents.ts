@@ -156,7 +156,6 @@ export const parts: readonly Part[] = [
       page('manual/rules.md', 'Rules: server logic', 'all hooks, and what `room` and `player` offer'),
       page('manual/hook-timing.md', 'When hooks run', 'their order in a tick, tick batching, and errors'),
       page('manual/characters.md', 'Characters', 'persistent player data, inventories, atomic trades, migrations'),
-      page('manual/save-edge-cases.md', 'Saves: the end of a match or a stay', 'what commits, and what waits'),
       page('manual/errors.md', 'Error codes', 'each error code and close reason, with cause and remedy'),
       page('manual/commands.md', 'CLI commands', '`tickmesh dev`, `build`, `start`, `check` and the others; debugging'),
       page('manual/bundlers.md', 'Builds and bundlers', 'what a build leaves out; Next.js, esbuild and Rollup'),
