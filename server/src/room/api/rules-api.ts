@@ -423,7 +423,7 @@ export interface Room<S extends Shape = Shape> {
    * during such a wait, it runs again, too.
    */
   schedule(name: string, ms: number, data?: unknown): Timer
-  /** Like `schedule`, but runs the function every `ms`. After a throw, it counts from the next success, and makes up for no run. */
+  /** Like `schedule`, but runs the function every `ms`. After a throw, it makes up for no missed run. */
   scheduleEvery(name: string, ms: number, data?: unknown): Timer
   /**
    * Stops the timers of this name, or only those with equal `data`: `room.unschedule('explode', bomb.id)`. Returns

@@ -10,7 +10,7 @@ export interface Effect<Data = unknown> {
   /**
    * Only an effect with a `key` has this integer. A later effect with that key has a higher one, also on another shard, and
    * a retry has the same. Store it as a `bigint` beside the value, and ignore a write whose version is lower.
-   * It is a time in microseconds, so if you set the database's clock back, your backend refuses writes until it has caught up.
+   * It is a time in microseconds. If you set the database's clock back, your backend refuses writes until it catches up.
    */
   readonly version?: number
 }
