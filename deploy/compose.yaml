@@ -6,7 +6,7 @@
 #
 # Play at http://127.0.0.1:8081, 8082 or 8083. For your own game on several machines, see docs/operations/cluster.md.
 #
-# A new version (docs/operations/rolling-updates.md): build it with a new TAG, and replace one shard after the other. To go back, run the loop with the old TAG.
+# A new version (docs/operations/releases.md#rolling-updates): build it with a new TAG, and replace one shard after the other. To go back, run the loop with the old TAG.
 #
 #   export TAG=2; docker compose -f deploy/compose.yaml build shard-1
 #   for n in 1 2 3; do docker compose -f deploy/compose.yaml up --detach --wait --no-deps --no-build shard-$n || break; done

@@ -21,6 +21,9 @@ spec:
       template:
         spec:
           # No serviceAccountName: Agones then sets the one that its sidecar needs, and hides the token from the game.
+          # Shards with a Lease as their tie-breaker need `serviceAccountName: tickmesh`, from authority.yaml in this namespace.
+          # First give that account the sidecar's permissions, which the game's container then has too:
+          #   kubectl create rolebinding tickmesh-agones-sdk --namespace default --clusterrole agones-sdk --serviceaccount default:tickmesh
           # Up to 30 s for players to finish, and 15 s more to end.
           terminationGracePeriodSeconds: 45
           # Otherwise Kubernetes sets TICKMESH_PORT if a Service is called tickmesh.

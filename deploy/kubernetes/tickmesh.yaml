@@ -4,7 +4,7 @@
 #   kubectl -n tickmesh create secret generic tickmesh-cluster-key --from-literal=cluster.key="$(openssl rand -base64 32)"
 #   kubectl -n tickmesh apply -f deploy/kubernetes/tickmesh.yaml
 #
-# A new version replaces one shard after the other (docs/operations/rolling-updates.md). The second command goes back:
+# A new version replaces one shard after the other (docs/operations/releases.md#rolling-updates). The second command goes back:
 #
 #   kubectl -n tickmesh set image statefulset/tickmesh shard=registry.example/my-game:2
 #   kubectl -n tickmesh rollout undo statefulset/tickmesh
@@ -65,6 +65,7 @@ spec:
   podManagementPolicy: Parallel
   # Before the next shard stops, all matches get new standbys, and some move to the new shard. If they keep failing
   # there, that shard is no longer ready, and the rollout stops.
+  # Some versions of Kubernetes ignore this for pods that start in parallel: https://github.com/kubernetes/kubernetes/issues/119234
   minReadySeconds: 45
   selector: { matchLabels: { app: tickmesh } }
   template:

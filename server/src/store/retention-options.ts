@@ -2,13 +2,17 @@ import { NetError } from '@tickmesh/shared'
 
 /** What the server deletes as it ages. Without these options, it deletes no guest and no recording, and keeps the newest 20 crash files. */
 export interface RetentionOptions {
-  /** Deletes the saved data of guests who were not seen for this many days. */
+  /**
+   * Deletes the saved data of guests who were not seen for this many days. Guests stay who are in a match, or have a
+   * ban, a removed score, or a place in the top 100 of a leaderboard or past season. So do those whose last visit was
+   * stored by Tickmesh 0.6.0 or earlier.
+   */
   readonly guestDays?: number
-  /** Deletes recordings this many days after their end. */
+  /** Deletes recordings this many days after their end. A long match then continues in a new file each day. */
   readonly recordingDays?: number
-  /** Deletes the oldest recordings while their folder has more than this. */
+  /** Deletes the oldest recordings while their folder has more than this. Open files stay. */
   readonly recordingMegabytes?: number
-  /** Deletes crash files this many days after the crash. */
+  /** Deletes crash files this many days after the crash. Without it, the newest 20 stay. */
   readonly crashDays?: number
   /** Only logs what the other options would delete. */
   readonly dryRun?: boolean

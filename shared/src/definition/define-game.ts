@@ -162,7 +162,9 @@ export interface GameDefinition<
   readonly edition?: number | undefined
   /**
    * Names this version of the steps, in at most 64 characters. A client can join only servers with the same name.
-   * `tickmesh build` sets a name from the game's code, unless you do.
+   * `tickmesh build` sets a name from the game's code, unless you do. It hashes this file with its imports, the
+   * files that they read, the versions of their packages, and the values of `import.meta.env` that they use. The file
+   * of a private state counts too, but no other `import type` does. `build: undefined` turns the name off.
    */
   readonly build?: string | undefined
   /** Simulation steps per second, 1 to 240; 60 by default. */

@@ -18,7 +18,7 @@ export interface HostFiles {
   readonly table: readonly Row[]
 }
 
-/** What a server needs to end after its drain: see docs/operations/stopping.md. */
+/** What a server needs to end after its drain: see docs/operations/keeping-matches.md#stopping-a-server. */
 const SECONDS_TO_END = 15
 /** Fly's proxy adds the app's own address to `X-Forwarded-For`. These ranges have its shared IPv4 and its IPv6. */
 const FLY_PROXIES = 'private,66.241.124.0/22,2a09:8280::/32'
