@@ -113,7 +113,6 @@ export const parts: readonly Part[] = [
       page('recipes/grids.md', 'Grids and painted ground', 'tiles, boards and bricks: replicated and predicted cells'),
       page('recipes/levels.md', 'A map for each room', 'generated and loaded maps, map rotation'),
       page('recipes/carrying.md', 'Carrying and riding', 'grabbing and throwing; drivers and passengers'),
-      page('recipes/doors.md', 'Doors and pickups', 'unowned entities that players touch, open and carry'),
       page('recipes/snakes.md', 'Snakes and pellets', 'an .io game with predicted eating and trails'),
       page('recipes/invitations.md', 'Rooms by invitation link', 'invite links, private rooms, who may join'),
       page('recipes/lobby.md', 'A lobby', 'quick match, join codes, a room browser'),
