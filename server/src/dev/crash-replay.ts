@@ -1,6 +1,10 @@
 /**
  * Resumes the match of a crash file, paused before the tick that has failed. Stand-ins keep the players' seats, so that the
  * rules see no one leave, and repeat what the players did in that tick. A client that joins replaces a stand-in.
+ *
+ * Not repeated: `opaque` from before the tick, a shot's origin as its client drew it, what the earlier ticks of late inputs
+ * did beyond the player's own entities, and the character of a player who joined in that tick. Inputs and messages are
+ * lost if the schema has changed or the whole process crashed.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type Link, runToCompletion } from '@tickmesh/shared/internal'

@@ -201,7 +201,15 @@ export interface GameDefinition<
   readonly attributes?: { readonly room?: Ra; readonly player?: Pa }
   /** Gives each room private state on the server, and each client a view of it: `stateOf<typeof table>()`. */
   readonly state?: StateDeclaration<St, V>
-  /** Which entities a client predicts. By default `'own'`, those that the player owns; `'near'` if there are bodies. */
+  /**
+   * Which entities a client predicts. By default `'own'`, those that the player owns; `'near'` if there are bodies.
+   *
+   * An entity that stops being predicted plays at 75 % speed until it is as far in the past as the others. Meanwhile,
+   * the player's shots are tested against its fully interpolated position.
+   *
+   * With `'near'`, an event without a position plays once the client draws, at the event's tick, a body of the player
+   * who caused it, or else an unowned one. A body that jumps without `teleported()` slides for spectators.
+   */
   readonly predict?: NoInfer<Predict<S>>
   /**
    * Delays the effect of a player's inputs by this many ticks, also on the player's own screen: 0 to 30, 0 by default.
