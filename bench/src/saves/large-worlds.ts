@@ -9,7 +9,7 @@ const MAX = 16_384
 const NAMES = [...'abcdefghijklmn']
 
 /** Four layers: ground of eight kinds at random, plants on a tenth of it, things on a fiftieth, and straight walls. */
-export function mapOf(side: number): object {
+function mapOf(side: number): object {
   const random = new SeededRandom(side)
   const layer = (tileAt: (cell: number) => number) => Array.from({ length: side * side }, (_, cell) => tileAt(cell))
   const strewn = (share: number, first: number, kinds: number) =>
