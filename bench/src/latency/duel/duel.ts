@@ -103,9 +103,11 @@ export async function run(args: readonly string[]): Promise<void> {
 /** Adds a round to each row. No duel begins until all processes have loaded their code. */
 async function playRound(rows: readonly DuelRow[], plan: Omit<DuelSetup, 'network' | 'contender'>): Promise<void> {
   const duels = []
+  // Sockets that are read at the tick get their times of arrival from the kernel, which knows only real time.
+  const flags = plan.isVirtual ? ['--no-experimental-ffi'] : []
   try {
     for (const { rounds, ...row } of rows)
-      duels.push({ rounds, child: await startServerChild<DuelProcess>(PROCESS, { ...plan, ...row }) })
+      duels.push({ rounds, child: await startServerChild<DuelProcess>(PROCESS, { ...plan, ...row }, { flags }) })
     const maxMs = plan.warmUpMs + plan.measuredMs + OVERTIME_MS
     await Promise.all(duels.map(async ({ rounds, child }) => rounds.push(await child.ask('play', undefined, maxMs))))
   } finally {
