@@ -1,4 +1,4 @@
-/** Checks the client's clock against the true server time. docs/benchmarks/networks.md quotes these bounds. */
+/** Checks the client's clock against the true server time. */
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../../scripts/rigs/rounds.ts'

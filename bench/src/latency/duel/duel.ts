@@ -22,7 +22,8 @@
  * A shot that the server drops is a miss. The latency runs from the key that turns a player to the rival's first frame
  * that shows the turn. Bytes are TCP payload, so they include the WebSocket's framing.
  *
- * docs/benchmarks/networks.md defines jumps, the age of hits, and misplaced and phantom hits.
+ * docs/benchmarks/networks.md defines jumps, the age of hits, and misplaced hits. A phantom hit touches no part of the
+ * victim's true path between the same two turns.
  */
 import { loadavg } from 'node:os'
 import { startServerChild } from '../../child.ts'
