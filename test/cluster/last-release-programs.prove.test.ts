@@ -9,6 +9,7 @@ import { hasLastRelease, LAST_RELEASE, unpackPrograms } from './last-release/pee
 const PATHS = ['README.md', 'docs', 'examples/starters', 'test', 'tickmesh/test']
 /** The test of the guides imports these files by their paths. They must be today's, like the rest of the packages. */
 const INNER_FILES = [
+  'scripts/rigs/fixed-seed.ts',
   'tickmesh/src/testing/check/unknown-options.ts',
   'tickmesh/src/testing/check/check-game.ts',
   'tickmesh/test/check/unchecked-sources.ts',

@@ -97,7 +97,7 @@ describe.skipIf(!hasLastRelease)('a deploy in mid-match', { timeout: 240_000 }, 
   })
 
   it.each(SIGNALS)(
-    'keeps all of a game without an edition, and its rollback keeps the saves and the world, after %s',
+    'and its rollback keep all of a persistent game without an edition, after %s',
     async (signal) => {
       const { deploy, openPages, server, pages } = await upgraded(signal)
       const [town, duel] = await pages.dig(3)
@@ -105,10 +105,9 @@ describe.skipIf(!hasLastRelease)('a deploy in mid-match', { timeout: 240_000 }, 
       await server.stop(signal)
       pages.close()
       const old = await deploy(LAST)
-      // The last release converts a stopped match, because the rules have `lasting`. It cannot compute the ticks of a killed one.
-      const isKept = signal === 'SIGTERM'
-      expect(await openPages(LAST).look()).toEqual([town, isKept ? duel : { ...duel, holes: 0, depth: 0 }])
-      expect(old.output().includes('the new version of the game cannot continue it')).toBe(!isKept)
+      // The last release converts the match, because the rules have `lasting`, and the journal has each tick's result.
+      expect(await openPages(LAST).look()).toEqual([town, duel])
+      expect(old.output()).not.toContain('the new version of the game cannot continue it')
     },
   )
 
