@@ -1,9 +1,8 @@
 /** Puts the variables of `.env` files into `process.env`, and remembers which came from these files. */
 import { readFileSync, statSync } from 'node:fs'
 import { messageOf } from '@tickmesh/shared/internal'
-import { parseEnvText } from './env-parser.ts'
-import { EnvResolver, type FileEntry } from './env-resolver.ts'
-import { decodedText, type Variables, withMeantNames } from './normalize-setting.ts'
+import { expandedEnv, parsedEnv } from './env-text.ts'
+import { utf8Text, type Variables, withMeantNames } from './normalize-setting.ts'
 
 /** What the last call of `loadEnvFiles` has set. */
 const loaded = new Map<string, string>()
@@ -15,44 +14,41 @@ const loaded = new Map<string, string>()
  *
  *     for (const warning of loadEnvFiles(['.env', '.env.local'])) console.warn(warning)
  *
- * A file may be UTF-8 or UTF-16, with any line ends. A line may begin with `export`.
- *
- * - Without quotes, a `#` ends the value. In double quotes, `\n` and real line ends are line ends.
- * - `A=${B}`, `A=$B` and `A=${B:-else}` give the value of `B`. If there is no `B`, they give an empty string, `$B`, and
- *   `else`. `A=${B:+then}` gives `then` if `B` has a value. Both `else` and `then` may have variables.
- * - `A='$B'` and `A=\$B` give `$B`.
+ * A file means what it means to Vite: `${B}`, `$B` and `${B:-else}` refer to variables, and `\$` is a literal `$`.
+ * Throws BAD_ARGUMENT if a file is not UTF-8, or if Vite would cut a value at a `$` or a quote.
  */
 export function loadEnvFiles(files: readonly string[]): readonly string[] {
   for (const [name, value] of loaded) if (process.env[name] === value) delete process.env[name]
   loaded.clear()
   const warnings: string[] = []
-  const entries = files.flatMap((file) => entriesOf(file, warnings))
-  const real = new Map(Object.entries(withMeantNames(process.env)))
-  const resolver = new EnvResolver(entries, real)
-  for (const { name } of entries) {
-    if (name === 'NODE_ENV' || name in process.env) continue
-    process.env[name] = resolver.resolve(name) ?? ''
-    if (!real.has(name)) loaded.set(name, process.env[name])
+  const parsed = variablesOf(files, warnings)
+  const real = withMeantNames(process.env)
+  for (const name in parsed) if (name in real) process.env[name] ??= real[name]
+  for (const [name, value = ''] of Object.entries(expandedEnv(parsed, real, warnings))) {
+    if (name === 'NODE_ENV') continue
+    process.env[name] = value
+    loaded.set(name, value)
   }
-  return [...warnings, ...resolver.warnings]
+  return [...new Set(warnings)]
 }
 
 /** The names that these files set, each once. */
 export function namesInEnvFiles(files: readonly string[]): string[] {
-  return [...new Set(files.flatMap((file) => entriesOf(file, [])).map(({ name }) => name))]
+  return Object.keys(variablesOf(files, []))
 }
 
-function entriesOf(file: string, warnings: string[]): readonly FileEntry[] {
+function variablesOf(files: readonly string[], warnings: string[]): Variables {
+  return Object.assign({}, ...files.map((file) => parsedEnv(file, utf8Text(bytesOf(file, warnings), file), warnings)))
+}
+
+function bytesOf(file: string, warnings: string[]): Uint8Array {
   try {
     // Python's users call a folder `.env`, and Docker makes such a folder for a missing file.
-    if (statSync(file, { throwIfNoEntry: false })?.isDirectory() !== false) return []
-    const { entries, doubts } = parseEnvText(decodedText(readFileSync(file)))
-    warnings.push(...doubts.map((doubt) => `${file}:${doubt}`))
-    return entries.map((entry) => ({ ...entry, file }))
+    if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === false) return readFileSync(file)
   } catch (error) {
     warnings.push(`${file} is ignored, because it cannot be read: ${messageOf(error)}.`)
-    return []
   }
+  return new Uint8Array()
 }
 
 /** Tells the variables that `loadEnvFiles` has set from all others. Both have the names that were meant. */

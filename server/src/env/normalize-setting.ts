@@ -1,6 +1,8 @@
 /** Undoes what editors and env files leave in a setting, and does what a shell would have done. */
+import { isUtf8 } from 'node:buffer'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { NetError } from '@tickmesh/shared'
 
 export type Variables = Readonly<Record<string, string | undefined>>
 
@@ -13,7 +15,7 @@ export function bare(text: string): string {
 
 /**
  * Returns the variables by the names that were meant. `node --env-file` takes a BOM as part of the first name, together
- * with an `export` or with lines of comment that follow the BOM. A variable with the exact name wins.
+ * with an `export` or with lines of comment that follow the BOM (Node 26.15). A variable with the exact name wins.
  */
 export function withMeantNames(variables: Variables): Variables {
   const entries = Object.entries(variables)
@@ -32,10 +34,11 @@ export function withHome(path: string): string {
   return /^~(?:$|[/\\])/.test(path) ? join(homedir(), path.slice(2)) : path
 }
 
-/** Windows PowerShell writes files as UTF-16, with a BOM. */
-export function decodedText(bytes: Uint8Array): string {
-  const mark = ((bytes[0] ?? 0) << 8) | (bytes[1] ?? 0)
-  return new TextDecoder(mark === 0xfffe ? 'utf-16le' : mark === 0xfeff ? 'utf-16be' : 'utf-8').decode(bytes)
+/** Drops a BOM. UTF-16 without one is valid UTF-8, but has zero bytes. */
+export function utf8Text(bytes: Uint8Array, name: string): string {
+  if (isUtf8(bytes) && !bytes.includes(0)) return new TextDecoder().decode(bytes)
+  const remedy = "Save it as UTF-8. In Windows PowerShell, use Set-Content -Encoding utf8 instead of '>'."
+  throw new NetError('BAD_ARGUMENT', `${name} is not UTF-8 text.`, remedy)
 }
 
 /** Vitest and Jest set the first variable, and `node --test` sets the second. */

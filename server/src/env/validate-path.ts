@@ -1,4 +1,7 @@
-/** Tells a path from other texts that get into its place. Nearly any text is a valid file name, so nothing else would notice. */
+/**
+ * Tells a path from other texts that get into its place. Nearly any text is a valid file name, so no library
+ * would notice: a mistyped database URL would become a new, empty SQLite file.
+ */
 import { existsSync } from 'node:fs'
 import { NetError } from '@tickmesh/shared'
 

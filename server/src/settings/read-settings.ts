@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util'
 import { NetError } from '@tickmesh/shared'
 import { messageOf, nearestName } from '@tickmesh/shared/internal'
 import { bySource } from '../env/env-files.ts'
-import { bare, decodedText, type Variables, withHome } from '../env/normalize-setting.ts'
+import { bare, utf8Text, type Variables, withHome } from '../env/normalize-setting.ts'
 import { checkedPath } from '../env/validate-path.ts'
 import { serverLog } from '../operations/server-log.ts'
 import { type Ignored, ignoredVariables, isOfKubernetes, variableFor } from './env-variables.ts'
@@ -220,7 +220,7 @@ function filesText(from: string, paths: readonly string[]): Given | undefined {
 
 function fileText(from: string, path: string): string {
   try {
-    const text = bare(decodedText(readFileSync(withHome(path))))
+    const text = bare(utf8Text(readFileSync(withHome(path)), 'it'))
     if (text !== '') return text
   } catch (error) {
     checkedPath(path, from)

@@ -27,7 +27,7 @@ describe('a .env file', () => {
   const two = 'BOAT=one\nSAIL="a\nb"\n'
   it.each([
     ['a BOM', `\uFEFF${two}`],
-    ['UTF-16', Buffer.from(`\uFEFF${two.replaceAll('\n', '\r\n')}`, 'utf16le')],
+    ['CRLF', two.replaceAll('\n', '\r\n')],
     ['CR only', two.replaceAll('\n', '\r')],
     ['export, spaces and comments', '# boats\n\n export BOAT = one # the first\nSAIL="a\\nb" # two lines'],
   ])('is read with %s', (_name, content) => {
@@ -38,14 +38,14 @@ describe('a .env file', () => {
   it.each([
     ['"a # b"', 'a # b'],
     ['YQ==', 'YQ=='],
-    ['"{"a":"b"}"', '{"a":"b"}'],
+    [`'{"a":"b"}'`, '{"a":"b"}'],
     ['C:\\new', 'C:\\new'],
-    ["'pa$$word'", 'pa$$word'],
+    ['pa\\$\\$word', 'pa$$word'],
+    ["'5$ or $$1'", '5$ or $$1'],
     [`\${SAIL}/$SAIL/\\$SAIL`, 'red/red/$SAIL'],
     [`\${NO_SAIL:-\${NO_MAST:-\${SAIL}}}!`, 'red!'],
     [`\${SAIL:+a\${SAIL}}\${NO_SAIL:+b}`, 'ared'],
-    [`\${NO_SAIL:-{"a":1}}`, '{"a":1}'],
-    [`\${NO_SAIL:-blue}\${BOAT}`, 'blue'],
+    [`\${BOAT:-blue}`, 'blue'],
     ['', ''],
   ])('reads %s as %s', (text, value) => {
     expect(load(`BOAT=${text}\nSAIL="red"`)).toEqual([])
@@ -53,24 +53,39 @@ describe('a .env file', () => {
   })
 
   it.each([
-    ['pa$$word', 'pa$$word'],
-    [`pa\${word+1}`, `pa\${word+1}`],
-    [`pa\${word`, `pa\${word`],
-    [`\${word:?}`, `\${word:?}`],
-    ["'$SAIL'", '$SAIL'],
-    ['"word\\r"', 'word\\r'],
-    [`\${BOAT}word`, 'firstword'],
-    [`\${MAST}word`, 'firstword'],
-  ])('keeps %s as %s, and names the line', (text, value) => {
-    const warnings = load(`BOAT=first\nBOAT=${text}\nSAIL=red\nMAST=\${BOAT}`)
-    expect(process.env.BOAT).toBe(value)
-    expect(warnings).toContainEqual(expect.stringContaining('.env.0:2: the value of BOAT'))
-    expect(warnings.join()).not.toMatch(/(?<!\$)word|pa\$|first/)
+    ['pa$word', 'would be cut at a $'],
+    ['pa$$word', 'would be cut at a $'],
+    ['"$2b$10$word"', 'would be cut at a $'],
+    ['pa$BOAT', 'would be cut at a $'],
+    ["'pa$word'", '.env.0:2: single quotes do not protect'],
+    ["'pa$SAIL'", '.env.0:2: single quotes do not protect'],
+    ['"{"a":"word"}"', '.env.0:2: text follows the closing quote'],
+    ['"open\nKEY=word\nOAR="two"', '.env.0:2: text follows the closing quote'],
+    [`word\${MAST}`, 'depends on itself'],
+  ])('refuses %s, sets nothing, and shows no value', (text, problem) => {
+    const read = () => load(`SAIL=red\nBOAT=${text}\nMAST=a\${BOAT}`)
+    expect(read).toThrow(problem)
+    expect(read).not.toThrow('word')
+    expect(process.env.SAIL).toBeUndefined()
+  })
+
+  it.each([
+    ['UTF-16', Buffer.from('\uFEFFBOAT=a', 'utf16le')],
+    ['UTF-16 without a BOM', Buffer.from('BOAT=a', 'utf16le')],
+    ['Latin-1', Buffer.from('BOAT=é', 'latin1')],
+  ])('refuses %s', (_name, content) => {
+    expect(() => load(content)).toThrow('.env.0 is not UTF-8 text')
+  })
+
+  it('inserts a secret whole', () => {
+    vi.stubEnv('MAST', 'pa$$word$&')
+    expect(load(`BOAT=a\\$b$$1\nSAIL=\${BOAT}/\${MAST}`)).toEqual([])
+    expect(process.env.SAIL).toBe('a$b$$1/pa$$word$&')
   })
 
   it('warns of doubtful lines, and shows no value', () => {
-    const warnings = load('SAIL="a\nb"\nset BOAT secret\nMAST=secret#1\nKEEL="secret\nOAR="two"')
-    expect(warnings.map((text) => /:(\d+):/.exec(text)?.[1])).toEqual(['3', '4', '5'])
+    const warnings = load(`SAIL="a\nb"\nset BOAT secret\nMAST=secret#1\nOAR=two\nHULL=a\${secret}\nKEEL="secret`)
+    expect(warnings.map((text) => /:(\d+):|HULL/.exec(text)?.[0])).toEqual([':4:', ':7:', ':3:', 'HULL'])
     expect(warnings.join()).not.toContain('secret')
     expect(process.env.OAR).toBe('two')
   })

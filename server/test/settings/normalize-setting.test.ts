@@ -141,13 +141,14 @@ describe('what env files leave in a variable', () => {
 })
 
 describe('a file with a secret', () => {
-  const utf16 = () => Buffer.from('\uFEFFhush\r\n', 'utf16le')
+  it('is refused if it is not UTF-8', () => {
+    const file = fileWith(Buffer.from('\uFEFFhush\r\n', 'utf16le'))
+    expect(() => flags(`--metrics-token-file ${file}`)).toThrow('is not UTF-8 text')
+  })
 
   it.each([
     ['a BOM', '\uFEFFhush\r\n'],
     ['quotes', '"hush" \r\n'],
-    ['UTF-16', utf16()],
-    ['big-endian UTF-16', utf16().swap16()],
   ])('may have %s, and so may its path', (_, content) => {
     const { ops } = readSettings([], { TICKMESH_METRICS_TOKEN_FILE: `"${fileWith(content)}"\r` })
     expect(ops).toEqual({ metrics: { token: 'hush' } })

@@ -1,7 +1,7 @@
 /** Reads the token for a store from a file. */
 import { readFile } from 'node:fs/promises'
 import { NetError } from '@tickmesh/shared'
-import { bare, decodedText, withHome } from '../../../env/normalize-setting.ts'
+import { bare, utf8Text, withHome } from '../../../env/normalize-setting.ts'
 
 /** Callers read the file for each request, because Kubernetes and Vault replace it while the shard runs. */
 export async function readTokenFile(
@@ -12,5 +12,5 @@ export async function readTokenFile(
     // The path stays out of the message: it may be the token itself, pasted by mistake.
     throw new NetError('BAD_ARGUMENT', `Cannot read the authority's token file (${error.code}).`, remedy)
   })
-  return bare(decodedText(bytes))
+  return bare(utf8Text(bytes, "The authority's token file"))
 }
