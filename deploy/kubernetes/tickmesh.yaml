@@ -63,10 +63,9 @@ spec:
   persistentVolumeClaimRetentionPolicy: { whenScaled: Delete, whenDeleted: Retain }
   # Start all pods at once: a new cluster needs a majority, so the first pod would wait for the second for ever.
   podManagementPolicy: Parallel
-  # Before the next shard stops, all matches get new standbys, and some move to the new shard. If they keep failing
-  # there, that shard is no longer ready, and the rollout stops.
-  # Some versions of Kubernetes ignore this for pods that start in parallel: https://github.com/kubernetes/kubernetes/issues/119234
-  minReadySeconds: 45
+  # Gives all matches new standbys before the next shard stops. Some versions of Kubernetes ignore this for pods that
+  # start in parallel, so the readiness probe below has its own wait.
+  minReadySeconds: 15
   selector: { matchLabels: { app: tickmesh } }
   template:
     metadata:
@@ -129,9 +128,10 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 2
             failureThreshold: 6
-          # Whether new players may be sent here.
+          # Whether new players may be sent here. Beside shards of another version, a new one is on trial for 45 s, while
+          # some matches move to it. If they keep failing there, it does not become ready, and the rollout stops.
           readinessProbe:
-            httpGet: { path: /readyz, port: game }
+            httpGet: { path: "/readyz?trial=45", port: game }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 1
@@ -149,6 +149,7 @@ spec:
       volumes:
         - name: cluster-key
           secret: { secretName: tickmesh-cluster-key, defaultMode: 0440 }
+  # Kubernetes refuses any change of this part. docs/operations/kubernetes.md#larger-volumes has the steps.
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

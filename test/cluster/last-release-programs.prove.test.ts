@@ -1,6 +1,6 @@
 /** Runs the recipes and guides of the last release against today's packages. */
 import { execFile } from 'node:child_process'
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
@@ -17,6 +17,17 @@ const INNER_FILES = [
 
 /** These files need a step of the changelog, which today's copies have taken. */
 const UPGRADED_FILES = ['docs/manual/lists-and-grids.md', 'docs/test/recipes/projectiles.txt']
+/** The other steps of the changelog that a page needs. */
+const STEPS: readonly (readonly [path: string, edit: (text: string) => string])[] = [
+  ['docs/guide/maps.md', (text) => text.replaceAll(', inheritFromXml: true', '')],
+  [
+    'docs/recipes/physics.md',
+    (text) =>
+      text
+        .replace('move: stick()', 'move: publicInput(stick())')
+        .replace(/import \{(?=.*\bstick\b)/, '$& publicInput,'),
+  ],
+]
 
 const CONFIG = `export default {
   cacheDir: '.cache',
@@ -54,6 +65,7 @@ describe.skipIf(!hasLastRelease)("with today's packages, the last release's", ()
       writeFileSync(join(folder, path), `export * from '${new URL(`../../${path}`, import.meta.url)}'`)
     }
     for (const path of UPGRADED_FILES) cpSync(new URL(`../../${path}`, import.meta.url), join(folder, path))
+    for (const [path, edit] of STEPS) writeFileSync(join(folder, path), edit(readFileSync(join(folder, path), 'utf8')))
     const failure = await failureOf(folder, ['docs/test/guide.test.ts'])
     if (failure !== undefined) expect.fail(failure)
   })

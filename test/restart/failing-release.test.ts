@@ -23,13 +23,13 @@ function cluster(codes, failing, rooms = ['a', 'b'], { rules = {} } = {}) {
   for (const { server } of rig.shards.slice(0, failing))
     for (const id of rooms) server.host.runner.recovery.release.failed(id, 'match')
   rig.run(2_000)
-  const readiness = (sharedPort) =>
+  const readiness = (sharedPort, isOnTrial = false) =>
     rig.shards.map(({ server, node, nowMs }) => {
       const figures = clusterMetricsOf(node, nowMs)
       const parts = { host: server.host, maxConnections: 9, cluster: { figures }, sharedPort }
       const ops = new HealthAndMetrics(parts, { metrics: false }, () => {})
       ops.started()
-      return notReady(ops.readiness()) ?? 'ready'
+      return notReady({ ...ops.readiness(), isOnTrial }) ?? 'ready'
     })
   return { rig, readiness }
 }
@@ -38,6 +38,11 @@ it('a failing shard is not ready while the former release runs, unless it answer
   const { readiness } = cluster(['new', 'old', 'old'], 1)
   expect(readiness()).toEqual([FAILING, 'ready', 'ready'])
   expect(readiness({ trouble: () => '' })).toEqual(['ready', 'ready', 'ready'])
+})
+
+it('a shard on trial is not ready only while another release can take its players', () => {
+  expect(cluster(['new', 'old', 'old'], 0).readiness(undefined, true)[0]).toContain('on trial')
+  expect(cluster(['new', 'new', 'new'], 0).readiness(undefined, true)).toEqual(['ready', 'ready', 'ready'])
 })
 
 it('a new shard to which no match has come is not ready if its onCreate throws', () => {

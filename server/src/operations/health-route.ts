@@ -27,6 +27,8 @@ export interface ReadinessSource extends TickHealth {
   readonly releaseFailure?: string | undefined
   /** Whether a load balancer can send this server's players to a shard that runs another release, and has time for them. */
   readonly hasFallback?: boolean | undefined
+  /** Whether the prober wants this shard to prove its release first, as `/readyz?trial=45` does for 45 s after the start. */
+  readonly isOnTrial?: boolean
   /** On a port that shards share: which of them are not ready or have suspended rooms, in words. */
   readonly otherShards?: string | undefined
 }
@@ -39,6 +41,7 @@ export function notReady(source: ReadinessSource): string | undefined {
   if (connections >= maxConnections) return `full: ${connections} connections`
   // A failing server stays ready unless another release can take its players, who could not reconnect otherwise.
   if (source.releaseFailure !== undefined && source.hasFallback === true) return failingText(source.releaseFailure)
+  if (source.isOnTrial === true && source.hasFallback === true) return 'on trial: other shards run another release'
   // If all shards are busy, a load balancer must still have a shard to send players to.
   if (hasCalmOthers === false) return undefined
   if (isOverloaded(source)) return overloadText(source)
@@ -101,7 +104,8 @@ export function healthRoute(readiness: () => ReadinessSource, access: ProtectedR
   return (request, response, path) => {
     if (path === '/healthz') answerPlainly(request, response, 200, 'ok')
     else if (path === '/readyz' || isDefaultCheck(request, path)) {
-      const { waitsFor, ...source } = readiness()
+      const trialSeconds = Number(new URLSearchParams(request.url?.split('?')[1]).get('trial'))
+      const { waitsFor, ...source } = { ...readiness(), isOnTrial: process.uptime() < trialSeconds }
       // `waitsFor` names other shards, often by their addresses inside the cluster.
       const isOperator = access.isTrusted(request) || access.refusal(request) === undefined
       const reason = notReady(isOperator ? { ...source, waitsFor } : source)

@@ -34,9 +34,14 @@ const WEB_TOKEN = /\beyJ[\w-]{6,}\.[\w-]+\.[\w-]*/g
 /** Matches control characters, with which a client's text could change the operator's terminal. */
 const CONTROLS = /[^\P{Cc}\n\t]+/gu
 
-/** Removes control characters, except line breaks and tabs. */
+/** These reorder the text around them, or begin a new line in some viewers. */
+const LAYOUT = /[\p{Bidi_Control}\u2028\u2029]/gu
+
+/** Removes control characters, except line breaks and tabs, and escapes those that change the layout. */
 export function printable(text: string): string {
-  return stripVTControlCharacters(text).replace(CONTROLS, ' ')
+  return stripVTControlCharacters(text)
+    .replace(CONTROLS, ' ')
+    .replace(LAYOUT, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
 
 export function scrubText(text: string): string {
@@ -51,6 +56,7 @@ export function scrubText(text: string): string {
 export function scrubbed(log: Log): Log {
   return ({ stack, error, ...line }) => {
     const texts = { message: scrubText(line.message), ...(stack !== undefined && { stack: scrubText(stack) }) }
-    return log(withError({ ...line, ...texts }, error))
+    const room = line.room !== undefined && { room: printable(line.room) }
+    return log(withError({ ...line, ...texts, ...room }, error))
   }
 }

@@ -166,6 +166,12 @@ describe('the default log', () => {
     expect(stripVTControlCharacters(text)).toBe('00:00:00 warn  peer-dropped room=main x faked line ')
   })
 
+  it('escapes the characters that reorder or break a line', () => {
+    const lines: LogLine[] = []
+    scrubbed((seen) => lines.push(seen))({ ...line, message: 'a\u202eb\u2028c\u061c', room: 'r\u2066' })
+    expect(lines).toMatchObject([{ message: 'a\\u202eb\\u2028c\\u061c', room: 'r\\u2066' }])
+  })
+
   it('removes them from stacks, too, whichever logger is used', () => {
     const stack = 'Error: \u001b]0;faked title\u0007 \u009b2J\u0008\n\tat game.ts:1'
     const [, , ...trace] = stripVTControlCharacters(prettyLine({ ...line, stack }, new Date(0))).split(/(\n)/)

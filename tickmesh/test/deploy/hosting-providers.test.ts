@@ -325,6 +325,11 @@ describe("in a workspace, the author's .dockerignore", () => {
       ['notes.txt', 'keep.txt', 'art/a.psd', 'game/public/demo.tickmesh'],
     ],
     [
+      'with a suffix for every depth',
+      { 'game/.dockerignore': '**.psd\n**tes.txt' },
+      ['notes.txt', 'keep.txt', 'art/a.psd', ...PUBLIC],
+    ],
+    [
       'with exceptions, which bring back no secret',
       { '.dockerignore': '*\n!keep.txt\n!game\n**/dr?fts\n**/*.psd', 'game/.dockerignore': '! art\n!.env' },
       ['keep.txt', 'game/art/a.psd', 'game/notes.txt', 'game/public/demo.tickmesh'],

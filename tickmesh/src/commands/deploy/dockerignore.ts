@@ -4,6 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix, sep } from 'node:path'
+import dockerPatterns from '@balena/dockerignore'
 import { privateForDocker } from '../../project/private-files.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { pathInContext } from './dockerfile.ts'
@@ -48,7 +49,7 @@ export function ignoredClientWarning(project: Project): string | undefined {
   const game = pathInContext(project)
   const own = ownLines(workspace, game)
   const path = game + clientDir
-  const line = own.findLast((line) => matcherOf(line).test(path) || line.startsWith(`!${path}/`))
+  const line = own.findLast((line) => matches(line, path) || line.startsWith(`!${path}/`))
   if (line === undefined || isException(line)) return undefined
   return `Your ${OWN} leaves out ${clientDir}, so the image has only what your script "build" writes there. If that folder has other files, such as an index.html that you wrote, add the line "!${clientDir}" to the end of the game's ${OWN}, and run this command again with --force.`
 }
@@ -74,7 +75,9 @@ function ownLines(workspace: string, game: string): string[] {
       .map((line) => line.trim())
       .filter((line) => line !== '' && line !== '!')
       .map((line) => {
-        const pattern = posix.join(place, line.replace(/^!?\s*\/*/, '')).replace(/\/$/, '')
+        // Docker reads `**.pem` as a suffix only at the start of a line. `**/*.pem` means that anywhere.
+        const own = line.replace(/^!?\s*(?:\.?\/)*/, '').replace(/^\*\*(?=[^/*?[\\][^*?[\\]*$)/, '**/*')
+        const pattern = posix.join(place.replaceAll(/[*?[]/g, '[$&]'), own).replace(/\/$/, '')
         // Without its indentation, a pattern that begins with # would be a comment.
         return (isException(line) ? '!' : '') + pattern.replace(/^#/, '[#]')
       }),
@@ -88,20 +91,14 @@ function ignoredRecordings(workspace: string, game: string, own: readonly string
   return names
     .filter((name) => name.endsWith('.tickmesh'))
     .map((name) => `${game}public/${name.replaceAll(sep, '/')}`)
-    .filter((path) => !isException(own.findLast((line) => matcherOf(line).test(path)) ?? '!'))
+    .filter((path) => !isException(own.findLast((line) => matches(line, path)) ?? '!'))
     .map((path) => path.replaceAll(/[*?[]/g, '[$&]'))
     .sort()
 }
 
-const WILDCARDS: Readonly<Record<string, string>> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*', '?': '[^/]' }
-
-/** A pattern also matches all that is in a matching folder. */
-function matcherOf(line: string): RegExp {
-  const source = line.replace(/^!/, '').replaceAll(/\*\*\/?|\[[^\]]+\]|\\?./g, (part) => {
-    if (/^\[.+\]$/.test(part)) return part
-    return WILDCARDS[part] ?? part.slice(-1).replace(/\W/, '\\$&')
-  })
-  return new RegExp(`^${source}(?:/|$)`)
+/** Whether the pattern of a line or an exception matches. */
+function matches(line: string, path: string): boolean {
+  return dockerPatterns.default({ ignorecase: false }).add(line.replace(/^!/, '')).ignores(path)
 }
 
 function isException(line: string): boolean {

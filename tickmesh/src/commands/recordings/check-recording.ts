@@ -95,5 +95,5 @@ function scoreText(score: Score): string {
 
 /** Texts of a recording come from players, so they must not steer the terminal. */
 export function printable(text: string): string {
-  return text.replace(/\p{Cc}/gu, ' ')
+  return text.replace(/[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu, ' ')
 }
