@@ -3,6 +3,9 @@
  * whole page or process. Steps can then call libraries such as three.js. Make it the first line of your game's file:
  *
  *     import 'tickmesh/deterministic-math'
+ *
+ * Replacing them only during a step would miss `const { sin } = Math`, constants and motions. A bundler's rewrite would
+ * miss the packages that Node loads itself. So `**` is reported, and not rewritten.
  */
 import { replaceMath } from '@tickmesh/shared/internal'
 

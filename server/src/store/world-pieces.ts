@@ -1,6 +1,9 @@
 /**
  * How a store keeps a large world. Its text is in a *chain* of numbered pieces, which never change, and its row only names
  * the chain and a count. So pieces can be written ahead of a save, which is then as small and as atomic as the others.
+ *
+ * Each owner of a room draws its own chain, so a late request harms no newer world. Pieces are rows of `tickmesh_meta`,
+ * because a backup by 0.8.0 would leave out or refuse a new table.
  */
 import type { Written } from './store-api.ts'
 

@@ -1,4 +1,9 @@
-/** Chooses the WebSocket implementation that listens on the players' port: `ws` or uWebSockets.js. */
+/**
+ * Chooses the WebSocket implementation that listens on the players' port: `ws` or uWebSockets.js.
+ *
+ * uWebSockets.js is not the default, because it saves little CPU time, and speaks only HTTP/1.1. With it, each shard
+ * needs its own port: `adoptSocket` cannot pass on the bytes that a supervisor has read.
+ */
 import type { Log } from '../log/log-line.ts'
 import type { FrontName, Listener, ListenerOptions } from './listener.ts'
 import { listenUws } from './uws-listener.ts'

@@ -1,6 +1,6 @@
 /**
  * A block holds the contents of a list, a record, a text, or one chunk of a grid. A world has only its handle, an
- * integer. So saving, rolling back and rewinding a world copy no contents. docs/decisions/031-blocks-beside-the-world.md says why.
+ * integer. So saving, rolling back and rewinding a world copy no contents. docs/decisions/001-worlds-are-integers.md says why.
  */
 import type { ModelTable } from '../bytes/bit-model.ts'
 import { hashFinishSigned, hashSteps } from '../bytes/hash.ts'

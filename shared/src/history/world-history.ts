@@ -2,6 +2,9 @@
  * The recent ticks of a room or of its copy, in memory that follows the entities that exist. Released interfaces take and
  * return a `SnapshotRing`, so this is one, with other storage. Ask for a world again in each tick that needs it: see
  * `HistoryWindow.find`.
+ *
+ * Readers unpack a tick, because codecs and queries need constant offsets. Ticks are not stored as deltas, because a
+ * rewind would have to apply a chain of them.
  */
 import { type CompiledGame, HEADER_TICK } from '../game/compiled-game.ts'
 import type { SnapshotSource } from '../sim/lag-compensation/rewound-world.ts'

@@ -1,7 +1,7 @@
 /**
  * The objects of one table's entities. An object belongs to one entity for good, so game code may keep it: it follows
  * the entity to other rows, and keeps the last values when the entity is gone. An object is made when it is first asked
- * for. docs/decisions/032-an-object-for-each-entity.md says why none is used for a second entity.
+ * for. docs/decisions/001-worlds-are-integers.md says why none is used for a second entity.
  */
 
 import { LOCKED_GONE, LOCKED_PAST, type ViewHost } from '../fields/row-view.ts'

@@ -1,6 +1,9 @@
 /**
  * What a server bot sees, copied from the room's snapshots. As on a client's screen, predicted entities are in the present,
  * all others a little in the past, and what the bot may not know is missing.
+ *
+ * A complete client for each bot would cost far more CPU time. The server's own world would show hidden state, without
+ * delay.
  */
 import {
   COLUMN_ID,
