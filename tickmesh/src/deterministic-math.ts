@@ -5,7 +5,8 @@
  *     import 'tickmesh/deterministic-math'
  *
  * Replacing them only during a step would miss `const { sin } = Math`, constants and motions. A bundler's rewrite would
- * miss the packages that Node loads itself. So `**` is reported, and not rewritten.
+ * miss the packages that Node loads itself. Rewriting `**` would make a built client differ from the
+ * server, so it is only reported.
  */
 import { replaceMath } from '@tickmesh/shared/internal'
 

@@ -24,6 +24,7 @@ const PLACES = {
 export const MOVING = 0
 export const SLOW = 1
 export const RESTING = 2
+/** A body wakes when its hash changes, so it misses about one change in a million. */
 export const REST_HASHES = 2 ** 20
 
 /** Steps are powers of two, so that Rapier's 32-bit floats hold the values exactly. */
