@@ -21,6 +21,10 @@ const reading = [
   { name: 'types of tickmesh, tests, benches and examples (tsc)', command: 'tsc -p test/tsconfig.json' },
   { name: 'types of the scripts (tsc)', command: 'tsc -p tsconfig.json' },
   { name: 'unused code (knip)', command: 'knip' },
+  {
+    name: 'reference',
+    command: 'node --conditions=source --import ./scripts/load-sources.mjs scripts/reference/main.ts --check',
+  },
   { name: 'code rules', command: 'node --import ./scripts/load-sources.mjs scripts/checks/code-rules.ts' },
 ]
 /** Runs after the other steps, because it replaces the folders `dist`, to which imports may lead. */

@@ -9,6 +9,7 @@ const site = fileURLToPath(new URL('cache/site', import.meta.url))
 const base = process.env.DOCS_BASE ?? '/'
 const link = (file: string) => `/${file.replace(/(index)?\.md$/, '')}`
 const reference = (existsSync(`${site}/reference`) ? readdirSync(`${site}/reference`) : [])
+  .filter((file) => file.startsWith('tickmesh'))
   .map((file) => file.replace(/\.md$/, ''))
   .sort()
 const icon = `data:image/svg+xml,${encodeURIComponent('<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="#f5b301"/></svg>')}`
@@ -60,7 +61,7 @@ export default defineConfig({
       { text: 'Guide', link: '/guide/' },
       { text: 'Recipes', link: '/recipes/' },
       { text: 'Manual', link: '/manual/' },
-      { text: 'Reference', link: '/reference/tickmesh' },
+      { text: 'Reference', link: '/reference/options' },
       { text: 'llms.txt', link: `${base}llms.txt`, target: '_blank' },
     ],
     outline: 'deep',
@@ -71,7 +72,7 @@ export default defineConfig({
         items: pages.map((page) => ({ text: page.title, link: link(page.file) })),
       })),
       {
-        text: 'Reference',
+        text: 'API',
         items: reference.map((name) => ({ text: name.replaceAll('-', '/'), link: `/reference/${name}` })),
       },
     ],

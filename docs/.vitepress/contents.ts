@@ -155,7 +155,6 @@ export const parts: readonly Part[] = [
       page('manual/rules.md', 'Rules: server logic', 'all hooks, and what `room` and `player` offer'),
       page('manual/hook-timing.md', 'When hooks run', 'their order in a tick, tick batching, and errors'),
       page('manual/characters.md', 'Characters', 'persistent player data, inventories, atomic trades, migrations'),
-      page('manual/errors.md', 'Error codes', 'each error code and close reason, with cause and remedy'),
       page('manual/commands.md', 'CLI commands', '`tickmesh dev`, `build`, `start`, `check` and the others; debugging'),
       page('manual/bundlers.md', 'Builds and bundlers', 'what a build leaves out; Next.js, esbuild and Rollup'),
       page('manual/own-bundler.md', 'webpack and other bundlers', 'building only the server; a proxy for development'),
@@ -231,11 +230,23 @@ export const parts: readonly Part[] = [
       page('operations/all-cores.md', 'All cores', 'shards behind one port, with failover and rolling updates'),
       page('operations/cluster.md', 'A cluster', 'running several servers as one'),
       page('operations/cluster-settings.md', 'Cluster settings', 'bootstrapping, keys, zones, ports and routing'),
-      page('operations/cluster-events.md', 'Cluster events', 'what to do about warnings and errors of shards'),
       page('operations/failover.md', 'Failover', 'what happens to matches when a machine dies'),
       page('operations/authority.md', 'A tie-breaker', 'an external store that lets two shards fail over'),
       page('operations/kubernetes.md', 'Kubernetes', 'a cluster that survives a dead node, with autoscaling'),
       page('operations/agones.md', 'Agones', 'servers in a fleet that Agones scales'),
+    ],
+  },
+  {
+    title: 'Reference',
+    pages: [
+      page(
+        'reference/options.md',
+        'Options',
+        'of `defineGame`, entity types, `join`, `lobby`, `serve` and `testMatch`',
+      ),
+      page('reference/flags.md', 'Commands and flags', 'all commands, and the settings and limits of a server'),
+      page('reference/metrics.md', 'Metrics', 'what a server has at `/metrics`'),
+      page('reference/errors.md', 'Errors', 'error codes, findings of `tickmesh check`, and events of a cluster'),
     ],
   },
   {

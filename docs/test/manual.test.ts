@@ -27,13 +27,10 @@ function membersOf(path: string, type: string): string[] {
   return namesIn(body.replaceAll(/@internal.*\n.*/g, ''), /^ {2}(?:readonly )?(\w+)[?:(<]/gm)
 }
 
-const DEFINITION = 'shared/src/definition/define-game.ts'
 const SHAPE = 'shared/src/game/inferred-types.ts'
 const RULES = 'server/src/room/api/rules-api.ts'
 
 test.each([
-  ['definition', 'Options of `defineGame`', DEFINITION, 'GameDefinition'],
-  ['definition', 'Options of an entity type', DEFINITION, 'EntityDefinition'],
   ['entities', 'What every entity has', SHAPE, 'EntityBase'],
   ['entities', 'What every entity has', SHAPE, 'EntityTable'],
   ['steps', 'Steps', SHAPE, 'StepContext'],
@@ -42,8 +39,6 @@ test.each([
   ['rules', 'Hooks', RULES, 'Rules'],
   ['rules', 'What `room` offers', RULES, 'Room'],
   ['rules', 'What `player` offers', RULES, 'Player'],
-  ['joining', 'Options of `join`', 'client-sdk/src/api/join-options.ts', 'JoinOptions'],
-  ['lobby', 'Options of `lobby`', 'client-sdk/src/lobby/lobby-api.ts', 'LobbyOptions'],
 ])('%s.md, "%s", has all members in %s of %s', (page, heading, path, type) => {
   expect(missing(membersOf(path, type), page, heading)).toEqual([])
 })
@@ -69,23 +64,10 @@ test.each([
   expect(missing(membersOf(path, type), 'client')).toEqual([])
 })
 
-test('errors.md has each error code once, with what retryOf says', () => {
-  const codes = namesIn(read('shared/src/errors/error.ts'), /^ {2}\| '(\w+)'/gm) as tickmesh.NetErrorCode[]
-  const rows = namesIn(read('docs/manual/errors.md'), /^\| (`\w+` \| (?:now|later|never)) \|/gm)
-  expect(rows.sort()).toEqual(codes.map((code) => `\`${code}\` | ${tickmesh.retryOf(code)}`).sort())
-})
-
-test('errors.md has each finding of tickmesh check', () => {
+test('the reference has each finding of tickmesh check', () => {
   const files = ['testing/check', 'commands/check'].flatMap((folder) =>
     readdirSync(new URL(`tickmesh/src/${folder}/`, root)).map((name) => `${folder}/${name}`),
   )
   const code = [...files, 'cli/check.ts'].map((file) => read(`tickmesh/src/${file}`)).join('\n')
-  expect(missing(namesIn(code, /(?:\.warn\(\s*|code: )'([A-Z_]+)'/g), 'errors')).toEqual([])
-})
-
-test('commands.md has each command of tickmesh', () => {
-  const commands = namesIn(read('tickmesh/src/cli/main.ts'), /^ {2}(\w+): \(\) => import/gm).map(
-    (name) => `tickmesh ${name}`,
-  )
-  expect(missing(commands, 'commands')).toEqual([])
+  expect(missing(namesIn(code, /(?:\.warn\(\s*|code: )'([A-Z_]+)'/g), '../reference/errors')).toEqual([])
 })

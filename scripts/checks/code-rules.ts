@@ -156,7 +156,7 @@ const rules: readonly Rule[] = [
   { name: 'the ways through the code in ARCHITECTURE.md name functions that exist', check: outdatedWalks },
   { name: 'ARCHITECTURE.md names types that exist', check: unknownTypes },
   { name: 'links in the docs lead somewhere', check: (files) => brokenLinks(root, files) },
-  { name: 'the README and the docs keep their budgets', check: overBudget },
+  { name: 'the README has at most 100 lines', check: overBudget },
   {
     name: '`npm test` and `.ci/run` keep their budgets, by the recorded times',
     check: () => overTimeBudget(readSources(root), readTimes(root)),

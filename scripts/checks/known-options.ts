@@ -50,14 +50,20 @@ const INNER: Readonly<Record<string, string>> = {
 
 /** The names at each place: `serve`, `serve>limits`, `defineGame>entities>*`. `*` stands for names of the author's. */
 export function knownOptions(root: string): Map<string, Set<string>> {
-  const reader = (checker: Checker, modules: ReadonlyMap<string, Named>) => {
-    const table = new OptionsReader(checker)
-    for (const module of modules.values()) table.readModule(module)
-    return table.known
-  }
-  const known = readEntries(root, reader)
+  const known = readEntries(root, (checker, modules) => readOptions(checker, modules.values()).known)
   for (const [call, names] of Object.entries(INNER)) for (const name of names.split(' ')) known.get(call)?.add(name)
   return known
+}
+
+/** The properties at each place, in the order of their declarations. Each part of a union may declare the same name. */
+export function declaredOptions(checker: Checker, modules: Iterable<Named>): ReadonlyMap<string, readonly Named[]> {
+  return readOptions(checker, modules).declared
+}
+
+function readOptions(checker: Checker, modules: Iterable<Named>): OptionsReader {
+  const reader = new OptionsReader(checker)
+  for (const module of modules) reader.readModule(module)
+  return reader
 }
 
 export function tableText(known: ReadonlyMap<string, ReadonlySet<string>>): string {
@@ -79,6 +85,7 @@ export function optionProblems(root: string, table: string, sources: string): st
 
 class OptionsReader {
   readonly known = new Map<string, Set<string>>()
+  readonly declared = new Map<string, readonly Named[]>()
   readonly #checker: Checker
   readonly #read = new Set<string>()
   /** The types that are being read. Plain data contains its own type. */
@@ -147,6 +154,7 @@ class OptionsReader {
     const names =
       within(index?.valueType ?? valueOfRecord(type), '*').length > 0 ? ['*'] : properties.map(({ name }) => name)
     if (names.length > 0) this.known.set(key, new Set([...(this.known.get(key) ?? []), ...names]))
+    this.declared.set(key, [...(this.declared.get(key) ?? []), ...properties])
     this.#open.delete(type)
     return names.length > 0
   }

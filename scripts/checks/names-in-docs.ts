@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Names } from './exported-names.ts'
 
-const FOLDERS = ['docs/guide', 'docs/recipes', 'docs/manual', 'docs/operations']
+const FOLDERS = ['docs/guide', 'docs/recipes', 'docs/manual', 'docs/operations', 'docs/reference']
 const OVERVIEW = 'docs/manual/imports.md'
 
 export const UNMENTIONED = `is public, but no page mentions it. If authors or operators need it, explain it, with its name in backticks, in one of ${FOLDERS.join(', ')}. If not, do not export it, or write /** @internal */ above its declaration.`

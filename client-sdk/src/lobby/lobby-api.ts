@@ -33,6 +33,7 @@ export interface LobbyOptions {
    * lists stay empty. `rooms` includes `counts`. For matchmaking, parties and chat, `[]` is enough.
    */
   readonly lists?: readonly ('rooms' | 'counts' | 'present')[]
+  /** Cancels the first connection. */
   readonly signal?: AbortSignal
   /**
    * Time limit for the first connection, in ms; 15,000 by default. Until then, `lobby` keeps trying while servers

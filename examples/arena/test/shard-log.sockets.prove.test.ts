@@ -37,7 +37,7 @@ function start(level: string, ...flags: string[]) {
   }
 }
 
-it('a shard logs JSON, with the events that docs/operations/cluster-events.md names', async () => {
+it('a shard logs JSON, with the events of the reference', async () => {
   const shard = start('info')
   await shard.logs('cluster-view')
   await shard.logs('listening')

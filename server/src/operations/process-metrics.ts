@@ -25,7 +25,6 @@ export class ProcessMetrics {
     histogram.enable()
     const { user, system } = process.cpuUsage()
     const { rss, heapUsed, heapTotal, external } = process.memoryUsage()
-    const since = 'since the last request for metrics'
     return [
       ['process_cpu_seconds_total', 'CPU time, user and system.', (user + system) / 1e6],
       ['process_start_time_seconds', 'When the process started, in Unix time.', performance.timeOrigin / 1000],
@@ -33,12 +32,16 @@ export class ProcessMetrics {
       ['nodejs_heap_size_used_bytes', 'Heap memory in use.', heapUsed],
       ['nodejs_heap_size_total_bytes', 'Total size of the heap.', heapTotal],
       ['nodejs_external_memory_bytes', 'Memory outside the heap that belongs to JavaScript objects.', external],
-      ['nodejs_eventloop_lag_p50_seconds', `Median delay of the event loop ${since}.`, p50],
-      ['nodejs_eventloop_lag_p99_seconds', `99th percentile of the delay of the event loop ${since}.`, p99],
-      ['nodejs_eventloop_lag_max_seconds', `Greatest delay of the event loop ${since}.`, max],
+      ['nodejs_eventloop_lag_p50_seconds', 'Median delay of the event loop since the last scrape.', p50],
+      [
+        'nodejs_eventloop_lag_p99_seconds',
+        '99th percentile of the delay of the event loop since the last scrape.',
+        p99,
+      ],
+      ['nodejs_eventloop_lag_max_seconds', 'Greatest delay of the event loop since the last scrape.', max],
       [
         'nodejs_eventloop_utilization_ratio',
-        `Share of the time ${since} in which the event loop was busy.`,
+        'Share of the time since the last scrape in which the event loop was busy.',
         utilization,
       ],
     ]

@@ -1,19 +1,5 @@
-/** Compares the events that the cluster logs with the tables in docs/operations/cluster-events.md, by which operators act. */
-import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { limitRepeats } from '../../src/cluster/core/log-rate-limit.ts'
-import { CLUSTER_EVENTS } from '../../src/core/cluster-events.ts'
-
-it('the manual has each warning and error, with its level', () => {
-  const manual = readFileSync(new URL('../../../docs/operations/cluster-events.md', import.meta.url), 'utf8')
-  const documented = new Map<string, string>()
-  for (const [, events = '', level = ''] of manual.matchAll(
-    /^\| ((?:`cluster-[a-z-]+`(?:, )?)+) \| (info|warn|error) \|/gm,
-  ))
-    for (const [, event = ''] of events.matchAll(/`cluster-([a-z-]+)`/g)) documented.set(event, level)
-  const needAction = Object.entries(CLUSTER_EVENTS).filter(([, level]) => level !== 'info')
-  expect(Object.fromEntries(documented)).toEqual(Object.fromEntries(needAction))
-})
 
 it('a warning with the same words is logged once a minute, and other lines always', () => {
   const said: string[] = []

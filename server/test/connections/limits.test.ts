@@ -265,7 +265,6 @@ function comeAndGo(entry: { readonly code: string; left(): void }): string {
   return entry.code
 }
 
-const document = readFileSync(new URL('../../../docs/manual/limits.md', import.meta.url), 'utf8')
 const source = readFileSync(new URL('../../src/connections/limits.ts', import.meta.url), 'utf8')
 
 describe('limits', () => {
@@ -284,12 +283,5 @@ describe('limits', () => {
         comments.find((comment) => comment.includes(`readonly ${name}:`)),
         name,
       ).toContain(`; ${value.toLocaleString('en')} by default`)
-  })
-
-  it('have their defaults in docs/manual/limits.md', () => {
-    const rows = [...document.matchAll(/^\| `(\w+)` \| ([\d,.]+) \|/gm)]
-    expect(rows.length).toBeGreaterThan(10)
-    for (const [, name = '', value = ''] of rows)
-      expect(DEFAULT_LIMITS).toHaveProperty(name, Number(value.replaceAll(',', '')))
   })
 })

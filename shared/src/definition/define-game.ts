@@ -179,8 +179,8 @@ export interface GameDefinition<
   /** The maximum number of players in a room: 1 to 1,000, 16 by default. */
   readonly maxPlayers?: number
   /**
-   * The vertical axis of a 3D game: `'y'` as in three.js and glTF, or `'z'`. The other two are the ground. Interest,
-   * `within` measures on the ground. Hitboxes and bodies stand on it, and bodies fall towards it.
+   * The vertical axis of a 3D game: `'y'` as in three.js and glTF, or `'z'`. The other two are the ground. Interest and
+   * `within` measure on the ground. Hitboxes and bodies stand on it, and bodies fall towards it.
    * Without this option, distances are measured in `x` and `y`, while 3D hitboxes and bodies have `y` upwards.
    */
   readonly up?: 'y' | 'z'
@@ -192,8 +192,11 @@ export interface GameDefinition<
   readonly level?: LevelDeclaration<L>
   /** Grids of cells that steps and rules change: `{ ground: grid(600, 600, int(0, 100)) }`. They are part of `world`. */
   readonly grids?: G
+  /** What steps and rules can emit for clients to show, such as a shot, with the fields of each. */
   readonly events?: Ev
+  /** What steps can ask the rules to do on the server, such as damage, with the fields of each. */
   readonly commands?: C
+  /** Reliable messages and requests between a client and the rules, with the fields of each. */
   readonly messages?: { readonly toServer?: Ts; readonly toClient?: Tc }
   /**
    * Replicated data that rarely changes, such as names and scores. The initial values given here also define the types.

@@ -3,55 +3,9 @@
  * why it was refused.
  */
 
-/** The codes that a program may compare with. A code never changes its meaning. */
-export type NetErrorCode =
-  // Mistakes in a game definition or in a call.
-  | 'BAD_DEFINITION'
-  | 'BAD_ARGUMENT'
-  | 'OUT_OF_RANGE'
-  | 'NON_DETERMINISTIC'
-  | 'READ_ONLY'
-  | 'SERVER_ONLY'
-  | 'WORLD_FULL'
-  | 'BAD_STATE'
-  | 'PORT_IN_USE'
-  // Errors of a connection, a handshake or a room.
-  | 'MALFORMED'
-  | 'TOO_LARGE'
-  | 'TOO_FAST'
-  | 'TOO_SLOW'
-  | 'PROTOCOL_MISMATCH'
-  | 'GAME_MISMATCH'
-  | 'SCHEMA_MISMATCH'
-  | 'HANDSHAKE_TIMEOUT'
-  | 'ORIGIN_REFUSED'
-  | 'TOO_MANY_CONNECTIONS'
-  | 'JOIN_REFUSED'
-  | 'ROOM_NOT_FOUND'
-  | 'ROOM_FULL'
-  | 'ROOM_CLOSED'
-  | 'KICKED'
-  | 'LEFT'
-  | 'SERVER_STOPPING'
-  | 'TIMED_OUT'
-  | 'CONNECTION_LOST'
-  | 'CONNECT_FAILED'
-  | 'UNAUTHENTICATED'
-  | 'TICKET_INVALID'
-  | 'TICKET_EXPIRED'
-  | 'TICKET_USED'
-  | 'RESUME_REFUSED'
-  | 'REPLACED'
-  // The game's server code has sent the player to another room.
-  | 'TRAVEL'
-  // The game's server code has refused a request.
-  | 'REQUEST_REFUSED'
-  // Errors in a cluster of shards. INTERNAL can also occur elsewhere.
-  | 'MOVED'
-  | 'STALE_EPOCH'
-  | 'ROOM_LOST'
-  | 'NOT_READY'
-  | 'INTERNAL'
+import type { NetErrorCode } from './error-codes.ts'
+
+export type { NetErrorCode }
 
 /** Compare `code` in programs, never `message`: messages may change. */
 export class NetError extends Error {

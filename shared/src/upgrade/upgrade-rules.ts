@@ -113,11 +113,15 @@ export interface UpgradeFunctions<S extends Shape = Shape> {
    * player's entity.
    */
   readonly keepCopies?: boolean
+  /** For each type, a function that converts one entity from the other version. */
   readonly entities?: {
     readonly [Name in EntityName<S>]?: Convert<EntityValues<S, Name>, [entity: EntityFate<TypesOf<S>>]>
   }
+  /** For each grid, a function that converts one cell. */
   readonly grids?: { readonly [Name in GridName<S>]?: ConvertCell<CellOf<S, Name>> }
+  /** Converts the room's attributes. */
   readonly roomAttributes?: Convert<S['roomAttributes']>
+  /** Converts one player's attributes. */
   readonly playerAttributes?: Convert<S['playerAttributes']>
   /**
    * Returns the room's level for this version. Without it, the level stays as it is. `old` is frozen, and undefined if the
@@ -127,6 +131,7 @@ export interface UpgradeFunctions<S extends Shape = Shape> {
    * function of the earlier version, and has none in `upgrade.back`.
    */
   readonly level?: (old: unknown, from: Pick<UpgradeSource, 'build'>) => S['level']
+  /** Converts a match back to an earlier build, for a rollback. */
   readonly back?: WayBack<S>
 }
 

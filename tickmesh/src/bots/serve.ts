@@ -16,7 +16,11 @@ import { gamesWithBots, type ServedGame } from './games-with-bots.ts'
 export function serve<S extends Shape>(
   game: Game<S>,
   rules: Rules<S>,
-  options?: ServeOptions & WithRoutes & { readonly bots?: Bots<S> | undefined },
+  options?: ServeOptions &
+    WithRoutes & {
+      /** The game's bots, from `defineBots`. */
+      readonly bots?: Bots<S> | undefined
+    },
 ): Promise<Server<S>>
 /**
  * Starts a server for up to eight games, between which players can travel.

@@ -23,6 +23,7 @@ export interface TestMatchOptions<S extends Shape> {
   readonly seed?: number
   /** The network of players that join without one of their own. `'lte'` is short for `{ profile: 'lte' }`. */
   readonly network?: TestNetwork | string
+  /** The game's bots, from `defineBots`. */
   readonly bots?: Bots<S>
   /** Further games, as `src/server.ts` exports them. Players follow `room.travel` automatically. */
   readonly games?: readonly ServedGame[]

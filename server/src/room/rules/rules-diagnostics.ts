@@ -24,9 +24,6 @@ export class RulesDiagnostics {
       for (const { code, where, problem, remedy } of game.advice ?? []) {
         const message = `${problem} ${remedy}`
         if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', message)
-        // The tests of a released game may expect no warnings.
-        if (code === 'POSITION_JUMPS' || code === 'VALUE_SLIDES')
-          log({ level: 'info', event: 'game-advice', message, room: id })
       }
   }
 

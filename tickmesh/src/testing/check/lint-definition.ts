@@ -15,8 +15,7 @@ const ANGLE_NAME = /angle|aim|heading|rotation|yaw|facing|bearing/i
 
 export function adviseOnDefinition(game: Game, rules: Rules, problemCollector: ProblemCollector): void {
   for (const { code, where, problem, remedy } of game.advice ?? []) {
-    if (code === 'SNAPSHOT_RATE' || code === 'POSITION_JUMPS') problemCollector.warn(code, where, problem, remedy)
-    if (code === 'VALUE_SLIDES') problemCollector.add({ level: 'note', code, where, message: problem, remedy })
+    if (code === 'SNAPSHOT_RATE') problemCollector.warn(code, where, problem, remedy)
   }
   for (const entity of game.entities) {
     if (lacksPlatformRef(entity, game))

@@ -1,4 +1,6 @@
 /** What `checkGame` says about a game. */
+import type { NetErrorCode } from '@tickmesh/shared'
+import type { FindingCode } from './finding-codes.ts'
 
 export interface Problem {
   /**
@@ -74,7 +76,7 @@ export class ProblemCollector {
     return this.list.some((problem) => problem.code === code)
   }
 
-  warn(code: string, where: string, message: string, remedy: string): void {
+  warn(code: FindingCode | NetErrorCode, where: string, message: string, remedy: string): void {
     this.add({ level: 'warning', code, where, message, remedy })
   }
 
