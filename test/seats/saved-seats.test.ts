@@ -1,12 +1,14 @@
 import { encodeControl, runToCompletion, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import { int, ownerOnly } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
+import { accountsFor } from '../../server/src/database/accounts.ts'
 import { makePatch } from '../../server/src/features/saves/byte-patch.ts'
 import { withErasedSeats } from '../../server/src/features/saves/erased-seats.ts'
 import { lineOf, packWorld } from '../../server/src/features/saves/stored-world.ts'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
-import { packNotes } from '../../server/src/room/backup/state-change-codec.ts'
+import { packNotes, unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
+import { SAVED_SEATS } from '../../server/src/room/seats/saved-seats-state.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { purse, ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
 import { cardGame, cardTable } from './card-table.ts'
@@ -159,4 +161,76 @@ it('erasing finds a seat that only an earlier line of a world in pieces has', ()
   const text = [old, runToCompletion(makePatch(old, next))].map((bytes) => runToCompletion(lineOf(bytes))).join('\n')
   const erased = (account: string) => runToCompletion(withErasedSeats(text, (one) => one === account))
   expect([erased('ann'), erased('bob')]).toEqual([runToCompletion(packWorld(now)), undefined])
+})
+
+describe('an erasure before the first save of a seat', () => {
+  const BOB = { id: 'bob-id' }
+  /** The operator has only the database, like another shard or the command line. */
+  async function freshTable(more = {}) {
+    let readings = 0
+    const time = { nowMs: () => ++readings / 1_000, wakeAt: (_atMs, run) => void run() }
+    const store = new MemoryStore(() => time.nowMs())
+    const faults = { failsSaves: false }
+    const ask = store.ask.bind(store)
+    store.ask = (name, given, done) =>
+      name === 'save' && faults.failsSaves ? done({ ok: false, problem: 'down' }) : ask(name, given, done)
+    const request = (name, given) => new Promise((resolve) => ask(name, given, ({ result }) => resolve(result)))
+    const rules = { lasting: true, onCreate: (room) => room.setGrace('match'), ...more }
+    const table = cardTable(rules, { database: store })
+    const accounts = accountsFor({ database: { request }, timer: time, record: { add() {} }, games: () => [] }, 'test')
+    const sitBob = () => table.sit(BOB.id)
+    await table.sit('ann')
+    const bob = await sitBob()
+    async function hasBob() {
+      const states = await request('worldStates', { after: 'room:' })
+      return states.some(({ data }) => atob(data.slice(8)).includes(BOB.id))
+    }
+    expect(await hasBob()).toBe(false)
+    return { ...table, bob, sitBob, faults, hasBob, erase: () => accounts.delete(BOB.id) }
+  }
+
+  it.each(['online', 'away', 'failing to save'])('keeps it out of all saves, and ends it: %s', LONG, async (how) => {
+    const { match, calls, bob, faults, hasBob, erase } = await freshTable()
+    faults.failsSaves = how === 'failing to save'
+    if (how === 'away') bob.disconnect()
+    if (faults.failsSaves) await match.run(11_000)
+    await erase()
+    faults.failsSaves = false
+    for (let step = 0; step < 250; step++) {
+      await match.run(100)
+      expect(await hasBob()).toBe(false)
+    }
+    expect([calls, match.room.players.size]).toEqual([['join 1', 'join 2', 'leave 2'], 1])
+  })
+
+  it('reaches a player whose grace period is set later', LONG, async () => {
+    const { match, calls, hasBob, erase } = await freshTable({ onCreate() {} })
+    await erase()
+    await match.run(30_000)
+    match.room.setGrace('match')
+    await match.run(12_000)
+    expect([await hasBob(), calls.at(-1)]).toEqual([false, 'leave 2'])
+  })
+
+  it('lets the account come back with a new seat, until it is erased again', LONG, async () => {
+    const { match, calls, sitBob, hasBob, erase } = await freshTable()
+    await erase()
+    await match.run(12_000)
+    await sitBob()
+    await match.run(25_000)
+    expect([await hasBob(), calls.at(-1)]).toEqual([true, 'join 2'])
+    await expect(erase()).rejects.toMatchObject({ code: 'NOT_READY' })
+    match.room.spawn('card', { value: 1 })
+    await match.run(12_000)
+    await erase()
+    expect([await hasBob(), calls.at(-1)]).toEqual([false, 'leave 2'])
+  })
+})
+
+it('a saved seat is stored in notes that 0.8.0 keeps, and is read back', () => {
+  const who = { id: 'p1', identity: { id: 'ann' }, options: {} }
+  const notes = [SAVED_SEATS.noteOf({ seat: 2, who, attributes: {}, team: null }), SAVED_SEATS.offNoteOf(2)]
+  const packed = packNotes(notes)
+  expect(unpackNotes(packed)).toEqual(notes)
+  expect(Buffer.from(packed).toString('latin1')).toMatch(/timer.*need Tickmesh 0\.9\.0.*aside.*timer-off/s)
 })

@@ -7,6 +7,7 @@ import { findServer } from '../../scripts/install/servers.mjs'
 import { editRowId, packEdit, settleEdit } from '../../server/src/features/saves/pending-edit.ts'
 import { EDIT } from '../../server/src/store/delivery-api.ts'
 import { folderOfRelease, hasLastRelease, LAST_RELEASE } from '../cluster/last-release/peers.ts'
+import { RELEASE_0_7 } from '../cluster/last-release/release-sources.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { askerOf } from './store-suite.ts'
 
@@ -27,13 +28,18 @@ async function withServer(root: string, database: string, work: (server) => Prom
   const options = { host: '127.0.0.1', port: 0, keepMatches: false, logLevel: 'silent', limits: { maxBusyShare: 1 } }
   const { serve } = await load('tickmesh/src/server.ts')
   const server = await serve(game, rules, { ...options, database, authenticate: () => 'ann' })
+  /** After this, an edit waits until the player leaves. */
+  async function joinAndRead() {
+    const client = await (await load('tickmesh/src/client.ts')).join(game, server.url, { link: 'websocket' })
+    return { client, gold: character.of(server.rooms.get('main').players.get(client.seat)).gold }
+  }
   try {
     return await work({
+      joinAndRead,
       change: (id: string, changes = GIFT) => server.accounts.change('ann', changes, { id }),
       gold: async () => (await server.accounts.history('ann')).data.gold,
       async goldAtJoin() {
-        const client = await (await load('tickmesh/src/client.ts')).join(game, server.url, { link: 'websocket' })
-        const { gold } = character.of(server.rooms.get('main').players.get(client.seat))
+        const { client, gold } = await joinAndRead()
         await client.leave()
         return gold
       },
@@ -150,6 +156,46 @@ describe.skipIf(!hasLastRelease)('a rollback', () => {
       return `postgres://admin@127.0.0.1:${postgres.port}/${name}?sslmode=disable`
     }
     suite(newDatabase)
+
+    /** Returns the URL of a new user that does not own the tables, and may write all of them. */
+    async function newUser(database: string, more: (user: string) => string) {
+      const name = new URL(database).pathname.slice(1)
+      const user = `user_of_${name}`
+      await postgres.sql(
+        `CREATE USER ${user} PASSWORD 'secret'; GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO ${user};
+         GRANT EXECUTE ON ALL ROUTINES IN SCHEMA public TO ${user}; ${more(user)}`,
+        name,
+      )
+      return database.replace('admin@', `${user}:secret@`)
+    }
+
+    it('leaves no edit pending for a user that may not create triggers, and remembers its id beyond the history', async () => {
+      const [database, last] = [await newDatabase(), folderOfRelease(LAST_RELEASE)]
+      await withStore(last, database, ({ save }) => save(0))
+      const url = await newUser(database, (user) => `GRANT CREATE ON SCHEMA public TO ${user}`)
+      await withServer(TODAY, url, async ({ change, joinAndRead }) => {
+        const { client } = await joinAndRead()
+        expect(await change(ID)).toEqual({ differences: [expect.anything()], isRepeated: false })
+        await client.leave()
+      })
+      await withServer(last, url, async ({ change }) => expect((await change(ID)).isRepeated).toBe(true))
+      await withServer(TODAY, url, async ({ change, goldAtJoin }) => {
+        for (let n = 0; n < 21; n++) await change(`coin-${n}`, [{ path: 'gold', add: 1 }])
+        expect([(await change(ID)).isRepeated, await goldAtJoin()]).toEqual([true, 121])
+      })
+    })
+
+    it('refuses the edits of a user that may not use the outbox, on both releases', async () => {
+      const [database, last] = [await newDatabase(), folderOfRelease(LAST_RELEASE)]
+      await withStore(folderOfRelease(RELEASE_0_7), database, async () => {})
+      await withStore(last, database, ({ save }) => save(0))
+      await withStore(TODAY, database, ({ addPending }) => addPending(ID))
+      const url = await newUser(database, (user) => `REVOKE ALL ON tickmesh2_outbox FROM ${user}`)
+      await withServer(last, url, ({ change }) => expect(change(ID)).rejects.toThrow('not confirmed'))
+      await withServer(TODAY, url, ({ change }) => expect(change(ID)).rejects.toThrow('lacks the rights'))
+      for (const root of [last, TODAY]) await withStore(root, url, ({ save }) => save(1))
+      expect(await withServer(TODAY, database, ({ goldAtJoin }) => goldAtJoin())).toBe(101)
+    })
 
     it('counts each edit once that both releases get at the same time', async () => {
       const database = await newDatabase()

@@ -1,7 +1,7 @@
 /** The SQL of logins and bans, and of an account's export and deletion. */
-import { createHash } from 'node:crypto'
 import { SILENT_MS } from '../features/saves/save-lock-timeout.ts'
 import { type AccountData, type AccountOperations, type Ban, type EarlierData, NOTED } from '../store/store-api.ts'
+import { hashOf } from './erasure-sql.ts'
 import { GUESTS, keepHoldsOf } from './guest-sql.ts'
 import { disownEffects } from './outbox-sql.ts'
 import { deleteBlameOf } from './row-blame-sql.ts'
@@ -23,11 +23,6 @@ const WANTED = `COALESCE((SELECT ${NOTED_GUEST} ${NOTE}), :guest, :fresh)`
  */
 export const ISSUERS = `WITH RECURSIVE seen (name) AS (SELECT MIN(issuer) FROM tickmesh_logins UNION ALL
   SELECT (SELECT MIN(issuer) FROM tickmesh_logins WHERE issuer > name) FROM seen WHERE name IS NOT NULL)`
-
-/** Stands for an account or an address in `tickmesh_decisions`, which outlasts an erasure. */
-export function hashOf(subject: string): string {
-  return createHash('sha256').update(subject).digest('hex')
-}
 
 /** Notes what the restore of an older backup must not take back. */
 function decided(kind: 'erased' | 'ban'): string {

@@ -12,9 +12,9 @@ import { inRegion, splitKey } from '../store/row-key.ts'
 import type { AccountData, Ban, Silence } from '../store/store-api.ts'
 import { type BanOptions, checkedBan } from '../store/stored-bans.ts'
 import { type AccountContext, checked, readAuditLog, readBans } from './account-context.ts'
-import { hashOf } from './account-sql.ts'
 import { type CharacterEdits, characterEdits } from './character-edits.ts'
 import { eraseSavedSeats } from './erase-saved-seats.ts'
+import { hashOf } from './erasure-sql.ts'
 import { type Leaderboards, leaderboardsOf } from './leaderboards.ts'
 import { retryWhileLocked } from './retry-while-locked.ts'
 
@@ -68,8 +68,8 @@ export interface Accounts extends Leaderboards, CharacterEdits {
   /**
    * Deletes the account's characters with their save history, its names, scores and logins. A ban stays. If its
    * character is in a room, the player is removed first. Its pending effects are still delivered, and `get` lists them
-   * until then. Their answers, and its pending deliveries, are deleted. Its saved seats become anonymous. If a room
-   * with such a seat is awake, this deletes all else, and rejects with NOT_READY.
+   * until then. Their answers, and its pending deliveries, are deleted. Its saved seats become anonymous. If an awake
+   * room has saved such a seat, this deletes all else, and rejects with NOT_READY.
    */
   delete(account: string): Promise<void>
   /** As `server.ban` and `server.unban`. */
@@ -89,7 +89,7 @@ const MAX_EFFECTS = 1_000
 const RETRY_MS = 100
 
 export function accountsFor(parts: AccountContext, by: string): Accounts {
-  const { database, timer, record } = parts
+  const { database, record } = parts
   async function read(account: string, isBrief = false) {
     const { characters, ...rest } = await database.request('exportAccount', { account: checked(account), isBrief })
     const pendingEffects = await pendingEffectsOf(database, account)
@@ -134,40 +134,44 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
       checkOptions('accounts.record', options)
       return readAuditLog(database, options)
     },
-    async delete(account) {
-      checked(account)
-      await parts.resumeStored?.()
-      // This comes first, so that the wipe of a SQLite file covers the old worlds.
-      const awake = await eraseSavedSeats(database, timer, account).catch((error: unknown) => {
-        // Tables that are not migrated lack the procedures for this. All else is still deleted.
-        if (error instanceof NetError && error.code === 'BAD_STATE') return error
-        throw error
-      })
-      const attempt = async (silence: Silence) =>
-        (await database.request('deleteAccount', { account, ...silence })) === 'deleted'
-      if (await retryWhileLocked(database, timer, RETRY_MS, attempt)) {
-        parts.onScores?.()
-        // An id may be a mail address, so the database forgets it.
-        const detail = `an account whose id has the SHA-256 ${hashOf(account)}`
-        await record.add({ by, action: 'delete', account }, { by, action: 'delete', detail })
-        if (awake instanceof NetError) {
-          if (!(await parts.games()).some(({ rules }) => rules.lasting && rules.character === undefined)) return
-          throw new NetError('BAD_STATE', `"${account}" is deleted, but not from saved seats: ${awake.text}`)
-        }
-        if (awake.length === 0) return
-        throw new NetError(
-          'NOT_READY',
-          `"${account}" is deleted, but still has a saved seat in a room that is awake: ${awake.join(', ')}.`,
-          'Kick the player there, or wait until the room sleeps. Then delete the account again.',
-        )
-      }
-      throw new NetError(
-        'NOT_READY',
-        `a room still has the character of "${account}".`,
-        'Ban the account, and try again. "npx tickmesh forget-shard" says whether it waits for an absent shard.',
-      )
-    },
+    delete: (account) => deleteAccount(parts, by, account),
   }
+}
+
+async function deleteAccount(parts: AccountContext, by: string, account: string): Promise<void> {
+  const { database, timer, record } = parts
+  async function deleteRows(): Promise<void> {
+    const attempt = async (silence: Silence) =>
+      (await database.request('deleteAccount', { account, ...silence })) === 'deleted'
+    if (await retryWhileLocked(database, timer, RETRY_MS, attempt)) return
+    throw new NetError(
+      'NOT_READY',
+      `a room still has the character of "${account}".`,
+      'Ban the account, and try again. "npx tickmesh forget-shard" says whether it waits for an absent shard.',
+    )
+  }
+  checked(account)
+  await parts.resumeStored?.()
+  await deleteRows()
+  parts.onScores?.()
+  // An id may be a mail address, so the database forgets it.
+  const detail = `an account whose id has the SHA-256 ${hashOf(account)}`
+  await record.add({ by, action: 'delete', account }, { by, action: 'delete', detail })
+  const { awake, hasReplaced } = await eraseSavedSeats(database, timer, account).catch(async (error: unknown) => {
+    // Tables that are not migrated lack the procedures for this.
+    if (!(error instanceof NetError && error.code === 'BAD_STATE')) throw error
+    if ((await parts.games()).some(({ rules }) => rules.lasting && rules.character === undefined))
+      throw new NetError('BAD_STATE', `"${account}" is deleted, but not from saved seats: ${error.text}`)
+    return { awake: [], hasReplaced: false }
+  })
+  // This wipes a SQLite file again, which still has the bytes of the old worlds.
+  if (hasReplaced) await deleteRows()
+  if (awake.length === 0) return
+  throw new NetError(
+    'NOT_READY',
+    `"${account}" is deleted, but still has a saved seat in a room that is awake: ${awake.join(', ')}.`,
+    'Wait until the room saves or sleeps, or kick the player there. Then delete the account again.',
+  )
 }
 
 async function pendingEffectsOf(database: Requests, account: string) {

@@ -120,9 +120,12 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
         sql: `SELECT id FROM tickmesh_runs WHERE id = (SELECT run FROM tickmesh_saved WHERE key = :owner) AND seen_ms > :now - :silentMs`,
       },
     ],
-    result({ rows = [], holders = [] }, { id }) {
+    // PostgreSQL's store adds `missingTriggers`.
+    result({ rows = [], holders = [], missingTriggers }, { id }) {
       const [row, isHeld] = [rows.find((one) => one.id === id), holders.length > 0]
-      if (row === undefined) return { state: rows.length > 0 ? 'applied' : 'unknown', outcome: null, isHeld }
+      if (row === undefined && rows.length > 0) return { state: 'applied', outcome: null, isHeld }
+      if (row === undefined)
+        return { state: 'unknown', outcome: null, isHeld, ...(missingTriggers && { cannotWait: true as const }) }
       if (row.state === 'answered') return { state: 'pending', outcome: null, isHeld }
       const outcome = row.outcome === null ? null : String(row.outcome)
       return { state: row.refused === 1 ? 'refused' : 'applied', outcome, isHeld }

@@ -58,6 +58,7 @@ function triggers(parse: Parse, now: string) {
       when: `${isEdit('NEW')} AND ${isApplied('NEW')} AND NOT ${isApplied('OLD')}`,
       owner: 'NEW.owner',
       sql: addToHistory(parse, now),
+      isInPlayersSave: true,
     },
   ]
 }
@@ -71,21 +72,28 @@ export const SQLITE_EDIT_TRIGGERS = triggers((text) => text, SQLITE_NOW)
 
 const mayUse = (table: string, rights: readonly string[]) =>
   rights.map((right) => `has_table_privilege(to_regclass('${table}'), '${right}')`).join(' AND ')
-/** A user with rights on only some tables must still be able to save. */
 const MAY_WRITE = `${mayUse(HISTORY, ['SELECT', 'INSERT'])} AND ${mayUse(OUTBOX, ['SELECT', 'UPDATE'])}`
+const REFUSE = `RAISE insufficient_privilege USING MESSAGE = format(
+  'an edit could count twice without: GRANT ALL ON ${HISTORY}, ${OUTBOX} TO %I', current_user)`
+
+const POSTGRES_TRIGGERS = triggers((text) => `CAST(${text} AS jsonb)`, POSTGRES_NOW)
+const exists = ({ table, name }: { readonly table: string; readonly name: string }) =>
+  `EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass('${table}') AND tgname = '${name}')`
+/** False until a user with the right `TRIGGER` has run the set-up. */
+export const HAS_EDIT_TRIGGERS = POSTGRES_TRIGGERS.map(exists).join(' AND ')
 
 /**
  * Statements of the set-up. `stopSaves` runs before a trigger is created. Each trigger first locks the character's row, so of
- * two overlapping transactions, the second sees what the first has written.
+ * two overlapping transactions, the second sees what the first has written. A user with rights on only some tables cannot edit,
+ * but must still be able to save.
  */
 export function postgresEditTriggers(stopSaves: string): string {
-  const statements = triggers((text) => `CAST(${text} AS jsonb)`, POSTGRES_NOW).map(
-    ({ name, event, table, when, owner, sql }) =>
-      `IF ${mayUse(table, ['TRIGGER'])}
-        AND NOT EXISTS (SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass('${table}') AND tgname = '${name}') THEN
+  const statements = POSTGRES_TRIGGERS.map(
+    ({ name, event, table, when, owner, sql, isInPlayersSave }) =>
+      `IF ${mayUse(table, ['TRIGGER'])} AND NOT ${exists({ table, name })} THEN
         ${stopSaves};
         CREATE OR REPLACE FUNCTION ${name}() RETURNS trigger LANGUAGE plpgsql AS $edit$ BEGIN
-          IF (${MAY_WRITE}) IS NOT TRUE THEN RETURN NULL; END IF;
+          IF (${MAY_WRITE}) IS NOT TRUE THEN ${isInPlayersSave ? 'RETURN NULL' : REFUSE}; END IF;
           PERFORM 1 FROM tickmesh_saved WHERE key = ${owner} FOR NO KEY UPDATE;
           ${sql};
           RETURN NULL;

@@ -12,20 +12,29 @@ import type { SqliteStore } from './sqlite-store.ts'
 /** Ticks get their turn after this many steps of reading one world. */
 const STEPS_AT_ONCE = 64
 
-/** Returns the rooms that keep the seat, because they are awake. */
-export async function eraseSavedSeats(database: Requests, timer: TickTimer, account: string): Promise<string[]> {
+/**
+ * Call this after `deleteAccount`, from when on no save adds such a seat. `awake` has the rooms that keep the seat,
+ * because they are awake.
+ */
+export async function eraseSavedSeats(
+  database: Requests,
+  timer: TickTimer,
+  account: string,
+): Promise<{ awake: string[]; hasReplaced: boolean }> {
   const awake: string[] = []
+  let hasReplaced = false
   for (let after: string | undefined = WORLD_PREFIX; after !== undefined;) {
     const states: readonly WorldState[] = await database.request('worldStates', { after })
     for (const state of states) {
       const work = withErasedSeats(await textOf(database, state), (one) => one === account)
       const content = await runInSlices(timer, work)
       if (content === undefined) continue
-      if (!(await database.request('replaceWorld', { ...state, content }))) awake.push(splitKey(state.key).id)
+      if (await database.request('replaceWorld', { ...state, content })) hasReplaced = true
+      else awake.push(splitKey(state.key).id)
     }
     after = states.at(-1)?.key
   }
-  return [...new Set(awake)]
+  return { awake: [...new Set(awake)], hasReplaced }
 }
 
 /** The same in the copy of a backup, whose rooms do not run. */

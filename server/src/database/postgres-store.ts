@@ -11,6 +11,7 @@ import {
   type Queued,
   type QueueHost,
 } from './connection-pool-queue.ts'
+import { HAS_EDIT_TRIGGERS } from './edit-triggers.ts'
 import {
   BATCH_PROCEDURE,
   chooseProcedure,
@@ -33,6 +34,8 @@ const GRANT = 'Connect as the user that owns the tables tickmesh*, or as a membe
 const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include the outbox, deliveries, the lock on an absent shard's saves, save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh*, grant this user all rights on them, and restart.`
 const DEFERRED =
   'a backup or another long query is reading the tables, so their migration waits for its end. Until then, saves work as in the earlier Tickmesh, and later features are off. The server keeps trying, and needs no restart.'
+const NO_TRIGGERS =
+  'this user may not create the triggers for edits, so accounts.change disconnects an online player. Start once as the owner of the tables tickmesh*, or GRANT TRIGGER ON tickmesh_earlier, tickmesh2_outbox to this user, and restart.'
 const RETRY_MIGRATION_MS = 5_000
 /** A call that times out is undone. A sweep may have to delete large rows, and nothing waits for it. */
 const SWEEP_MS = 10_000
@@ -41,7 +44,8 @@ const SWEEP_MS = 10_000
 const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`
 const READ_SET_UP = [
   'SET LOCAL row_security = off',
-  `SELECT (${READ_FORMAT}), COALESCE(json_agg(found), '[]') AS stored FROM (${STORED_PROCEDURES}) AS found`,
+  `SELECT (${READ_FORMAT}), ${HAS_EDIT_TRIGGERS} AS "hasEditTriggers", COALESCE(json_agg(found), '[]') AS stored
+   FROM (${STORED_PROCEDURES}) AS found`,
 ]
 
 const tablesIn = (sql: unknown) => `ANY ('{${[...new Set(JSON.stringify(sql).match(/tickmesh2?_\w+/g))]}}')`
@@ -96,6 +100,7 @@ class PostgresStore implements Backend {
   readonly #queue: ConnectionPoolQueue
   /** A batch calls the procedures of this release, so the user must be able to use all of them. */
   #canBatch = false
+  #hasEditTriggers = false
   readonly #warn: Warn | undefined
   #setUp: Promise<readonly StoredProcedure[]> | undefined
   /** Set once the migration has had to wait for a backup. */
@@ -138,15 +143,19 @@ class PostgresStore implements Backend {
       if (error.state !== NO_PRIVILEGE || ms === null) throw error
       refusal = error
     })
-    const { format, stored } = await run(this.#postgres, READ_SET_UP, SET_UP_MS)
+    const { format, stored, hasEditTriggers } = await run(this.#postgres, READ_SET_UP, SET_UP_MS)
     checkFormat(format)
     if (refusal !== undefined && chooseProcedure('save', stored) === undefined) throw refusal
+    this.#hasEditTriggers = hasEditTriggers
     if (state?.waitsForBackup) {
       if (this.#retry === undefined) this.#warn?.(DEFERRED)
       this.#migrateLater()
     } else if ([...PROCEDURES].some(([operation, { name }]) => chooseProcedure(operation, stored)?.name !== name))
       this.#warn?.(LIMITED)
-    else this.#canBatch = chooseProcedure('batch', stored)?.usable === true
+    else {
+      this.#canBatch = chooseProcedure('batch', stored)?.usable === true
+      if (!hasEditTriggers) this.#warn?.(NO_TRIGGERS)
+    }
     return stored
   }
 
@@ -196,6 +205,9 @@ class PostgresStore implements Backend {
       // Likewise, a world must not go into pieces that its save would neither check nor clean up.
       if (name === 'addPiece' && !chooseProcedure('save', stored)?.inputs.includes('_lastpiece'))
         throw new Error(NOT_MIGRATED)
+      // Each edit begins with this request. Its save must keep the id.
+      if (name === 'editStatus' && !chooseProcedure('save', stored)?.inputs.includes('_receipts'))
+        throw new Error(NOT_MIGRATED)
       const values = name === 'sweep' ? {} : valuesOf(transactionOf(name), given as Given<Operation>)
       return callOf(procedure, { ...values, drawn: randomUUID() })
     })
@@ -204,7 +216,8 @@ class PostgresStore implements Backend {
       only !== undefined && calls.length === 1
         ? [await this.#call(only, requests[0]?.name === 'sweep' ? SWEEP_MS : ANSWER_MS)]
         : await this.#call(batchCallOf(BATCH_PROCEDURE, calls), ANSWER_MS)
-    return requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
+    const missing = this.#hasEditTriggers ? {} : { missingTriggers: [] }
+    return requests.map((request, at) => outcomeOf(request, { ...found[at], ...missing }))
   }
 
   /** The loser of a deadlock runs again. */

@@ -1,6 +1,7 @@
 /** Compares the copy of a backup with the present database, and repeats in it the erasures, bans and unbans made since. */
-import { hashOf } from './account-sql.ts'
+
 import { eraseSavedSeatsInCopy } from './erase-saved-seats.ts'
+import { hashOf } from './erasure-sql.ts'
 import type { SqliteBackupFile } from './sqlite-backup-file.ts'
 import { failure } from './thread-messages.ts'
 

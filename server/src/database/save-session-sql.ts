@@ -18,6 +18,7 @@ import {
 } from '../store/store-api.ts'
 import { PIECE_LETTERS } from '../store/world-pieces.ts'
 import { ADD_RECEIPTS, receiptOf, WAITING_DELIVERIES } from './delivery-sql.ts'
+import { ERASURES_OF_SAVE } from './erasure-sql.ts'
 import { EFFECTS_OF_SAVE, effectRows, effectsOf, OWNED_EFFECTS } from './outbox-sql.ts'
 import { ADD_BLAME, liftBlame, READ_BLAME } from './row-blame-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
@@ -240,11 +241,13 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       reclaims: 'list',
       mayReclaim: 'number',
       receipts: 'list',
+      seated: 'list',
       ...EFFECTS_OF_SAVE.parameters,
       ...PIECES_OF_SAVE.parameters,
     },
     isDurable: true,
-    derive: ({ rows, reclaims, effects = [] }) => ({
+    derive: ({ rows, reclaims, effects = [], seated }) => ({
+      seated: ERASURES_OF_SAVE.derive(seated),
       ...outboxChanges(rows, effects),
       ...PIECES_OF_SAVE.derive(rows),
       reclaims: reclaims ?? [],
@@ -273,6 +276,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       ...RECLAIM,
       { as: 'before', sql: 'SELECT save FROM tickmesh_runs WHERE id = :run FOR UPDATE' },
       ...PIECES_OF_SAVE.checks,
+      ERASURES_OF_SAVE.check,
       {
         as: 'fenced',
         sql: `UPDATE tickmesh_runs SET save = :id
@@ -320,10 +324,11 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       ...EFFECTS_OF_SAVE.steps,
       ADD_RECEIPTS,
     ],
-    result({ tombstones, gone = [], before, missing = [], fenced }, { id }) {
+    result({ tombstones, gone = [], before, missing = [], erasures = [], fenced }, { id, seated }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save
       if (fenced?.length === 1 || lastSave === id) return 'saved'
       if (missing.length > 0) return 'incomplete'
+      if (erasures.length > 0) return { erasures: ERASURES_OF_SAVE.result(typed(erasures), seated) }
       return gone.length === 0 ? 'lost' : { lastSave: String(lastSave), gone: gone.map(({ key }) => String(key)) }
     },
   },

@@ -1,4 +1,5 @@
 /** The SQL for worlds of persistent rooms: their pieces, and those that sleep. Rooms take and save their rows like any other. */
+import { WORLD_PREFIX } from '../store/row-key.ts'
 import { WORLDS_PER_READ, type WorldOperations } from '../store/store-api.ts'
 import { PIECE_LETTERS, piecesOf } from '../store/world-pieces.ts'
 import { liftBlame } from './row-blame-sql.ts'
@@ -18,6 +19,13 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
     parameters: { after: 'text' },
     isDurable: false,
     steps: [
+      // A save that has looked for erasures just before this one still has the lock of its save session.
+      {
+        as: 'locked',
+        sql: `SELECT 1 AS one FROM tickmesh_runs WHERE id IN
+              (SELECT run FROM tickmesh_saved WHERE key > :after AND key < 'room;' AND :after = '${WORLD_PREFIX}')
+              ORDER BY id FOR UPDATE`,
+      },
       {
         as: 'states',
         sql: `SELECT key, 0 AS serial, version, data FROM tickmesh_saved WHERE key IN (${NEXT_WORLDS}) UNION ALL

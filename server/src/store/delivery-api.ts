@@ -51,6 +51,8 @@ export interface EditStatus {
   readonly outcome: string | null
   /** Whether a living save session holds the character. */
   readonly isHeld: boolean
+  /** Set for an `unknown` edit if the database lacks the triggers of edit-triggers.ts. It must not become a delivery. */
+  readonly cannotWait?: true
 }
 
 export interface DeliveryOperations {

@@ -77,6 +77,7 @@ export class MemoryStore implements Store {
   readonly #boards = new Map<string, Map<string, Entry>>()
   readonly #results = new Set<string>()
   readonly #bans = new Map<string, { readonly untilMs: number; readonly reason: string }>()
+  readonly #erasedMs = new Map<string, number>()
   readonly #outboxRows = new Map<string, OutboxRow>()
   readonly #outbox = new MemoryOutbox(
     () => this.#nowMs(),
@@ -171,7 +172,7 @@ export class MemoryStore implements Store {
       return null
     },
     save: (save) => {
-      const { run, id, known, rows } = save
+      const { run, id, known, rows, seated = [] } = save
       const answer = this.#reclaim(save)
       if (answer !== undefined) return answer
       const state = this.#runs.get(run)
@@ -182,6 +183,11 @@ export class MemoryStore implements Store {
       })
       if (changes.some(({ key, row, content }) => row && content && isWorldKey(key) && lacksPieces(row, content)))
         return 'incomplete'
+      const erasures = seated.flatMap(({ account, erasedMs }) => {
+        const atMs = this.#erasedMs.get(account)
+        return atMs === undefined || atMs === erasedMs ? [] : { account, atMs, agoMs: this.#nowMs() - atMs }
+      })
+      if (erasures.length > 0) return { erasures }
       if (state === undefined || !known.includes(state.save)) return 'lost'
       if (changes.some(({ row, mayBeFree, heldAfter }) => !row && (!mayBeFree || heldAfter === state.save)))
         return 'lost'
@@ -337,6 +343,7 @@ export class MemoryStore implements Store {
       for (const entries of this.#boards.values()) entries.delete(account)
       this.#logins = this.#logins.filter((login) => ![account, NOTED + account].includes(login.account))
       this.#operators?.erased(account)
+      this.#erasedMs.set(account, this.#nowMs())
       return 'deleted'
     },
     ban: ({ subject, ms, reason }) => {

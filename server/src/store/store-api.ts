@@ -77,6 +77,15 @@ export interface Save {
   readonly reclaims?: readonly Hold[] | undefined
   /** Added to the outbox, as by `addEffects`. */
   readonly effects?: readonly OutboxEffect[] | undefined
+  /** The accounts that have a seat in the world, each with the `atMs` of its erasure, if the room knows of one. */
+  readonly seated?: readonly { readonly account: string; readonly erasedMs?: number | undefined }[] | undefined
+}
+
+/** The last erasure of an account, by the database's clock. */
+export interface Erasure {
+  readonly account: string
+  readonly atMs: number
+  readonly agoMs: number
 }
 
 /** Why an evicted run cannot save: others have taken or deleted the rows `gone`, as `lastSave` had left them. */
@@ -166,8 +175,10 @@ export interface SaveSessionOperations {
    *
    * A save is `incomplete`, and writes nothing, if its world names pieces that the store lacks. One that writes a world
    * deletes the chains that the world and its earlier states do not name.
+   *
+   * A save writes nothing either if it does not know the last erasure of a `seated` account. It gets these erasures.
    */
-  save(given: Save): 'saved' | 'lost' | 'incomplete' | Eviction
+  save(given: Save): 'saved' | 'lost' | 'incomplete' | Eviction | { readonly erasures: readonly Erasure[] }
   /** Adds an entry to the blame of a row that exists. An operator's `take`, and `deleteWorld`, add one that lifts it. */
   blameRow(given: { readonly key: string; readonly entry: string }): null
   /** Deletes the save session, and frees all its rows, if `save` is its last one. */
@@ -187,7 +198,10 @@ export interface WorldState {
 export const WORLDS_PER_READ = 8
 
 export interface WorldOperations {
-  /** All states of the first `WORLDS_PER_READ` saved worlds after this key, by key. */
+  /**
+   * All states of the first `WORLDS_PER_READ` saved worlds after this key, by key. The read of the first worlds waits for
+   * the saves that the database has begun.
+   */
   worldStates(given: { readonly after: string }): readonly WorldState[]
   /** Reads a piece without holding its world. */
   worldPiece(given: { readonly key: string; readonly chain: string; readonly at: number }): string | null

@@ -12,11 +12,10 @@ import { accountOf } from '../../store/account.ts'
 import type { Content } from '../../store/store-api.ts'
 import { keyframeOf, packWorld } from './stored-world.ts'
 
+type IsErased = (account: string, seat: SavedSeat) => boolean
+
 /** Takes the text of a world. Returns undefined if it has no such seat, or is damaged. */
-export function* withErasedSeats(
-  text: string,
-  isErased: (account: string) => boolean,
-): IncrementalWork<Content | undefined> {
+export function* withErasedSeats(text: string, isErased: IsErased): IncrementalWork<Content | undefined> {
   let world: MovingRoom
   // A world in pieces still has the seats that have ended since its first line.
   let hadSeat = false
@@ -35,12 +34,18 @@ export function* withErasedSeats(
   return yield* packWorld({ ...world, session })
 }
 
-function erasedSeatsIn(notes: readonly StateNote[], isErased: (account: string) => boolean): SavedSeat[] {
+export function savedSeatsIn(notes: readonly StateNote[]): SavedSeat[] {
+  const ofSeats = notes.filter(([kind]) => kind in SAVED_SEATS.checks)
+  if (ofSeats.length === 0) return []
   const tables = new ReplicaStateTables()
-  tables.apply(notes.filter(([kind]) => kind in SAVED_SEATS.checks))
-  return tables.rowsOf(SAVED_SEATS).filter(({ who }) => {
-    const account = accountOf(who.identity)
-    return account !== undefined && isErased(account)
+  tables.apply(ofSeats)
+  return tables.rowsOf(SAVED_SEATS)
+}
+
+function erasedSeatsIn(notes: readonly StateNote[], isErased: IsErased): SavedSeat[] {
+  return savedSeatsIn(notes).filter((seat) => {
+    const account = accountOf(seat.who.identity)
+    return account !== undefined && isErased(account, seat)
   })
 }
 

@@ -24,11 +24,12 @@ import type { ReplicatedStateRegistry } from '../../room/state/replicated-state-
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
 import type { Content } from '../../store/store-api.ts'
 import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
+import { savedSeatsIn } from './erased-seats.ts'
 import { WORLD_SAVE_AFTER_MS } from './save-session.ts'
 import { type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { bytesOfWorld, packForSave, packHeadAndNotes, withWayBack } from './stored-world.ts'
+import { bytesOfWorld, type PackedWorld, packForSave, packHeadAndNotes, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {
   readonly match: Match
@@ -236,7 +237,7 @@ export class PersistentWorld implements SaveSessionWorld {
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { tick, ...packed, journal: yield* packing, ...(level && { level }) }
     const world = yield* withWayBack({ game: match.game, rules }, keyframe)
-    const content = yield* packForSave(world)
+    const content: PackedWorld = { ...(yield* packForSave(world)), seats: savedSeatsIn(notes) }
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
     this.#warnIfOld(world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }

@@ -64,6 +64,8 @@ const GONE: CloseReason = {
   message: 'Your character was used elsewhere while this server was away. Join again.',
 }
 
+const ERASED: CloseReason = { code: 'REPLACED', message: 'Your account was deleted.' }
+
 const PASSED_ON: CloseReason = { code: 'SERVER_STOPPING', message: 'This world moves to the next server. Join again.' }
 
 export class RoomSaves implements RoomFeature, StateOwner, SavesService {
@@ -148,6 +150,10 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       },
       onWantedEarly: () => this.onRowWanted?.(),
       onGone: (key) => void this.characters?.replace(key, GONE),
+      onErased(id) {
+        const player = parts.players.find((one) => one.id === id)
+        if (player !== undefined) dismiss(player, ERASED)
+      },
       onNews() {
         handle.wake()
         loads.goOn()

@@ -7,21 +7,24 @@
  */
 import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
 import { isWorldKey } from '../../store/row-key.ts'
-import type { Answer, Content, RowChange, Save, Store } from '../../store/store-api.ts'
+import type { Answer, Content, Eviction, RowChange, Save, Store } from '../../store/store-api.ts'
 import { isUnknownOperation } from '../../store/unknown-operation.ts'
-import { PIECE_LETTERS, rowOf } from '../../store/world-pieces.ts'
+import { PIECE_LETTERS, piecesOf, rowOf } from '../../store/world-pieces.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
 import type { SaveSessionHost } from './save-session-api.ts'
+import { SeatErasures } from './seat-erasures.ts'
 import { lineOf, MAX_WHOLE_LETTERS, type PackedWorld, WHOLE } from './stored-world.ts'
 import { WorldChain } from './world-chain.ts'
 
 /** Undefined: the save has to be sent again. */
-export type SaveOutcome = Exclude<Extract<Answer<'save'>, { ok: true }>['result'], 'incomplete'> | undefined
+export type SaveOutcome = 'saved' | 'lost' | Eviction | undefined
 
 interface Attempt {
   readonly save: Save
   readonly row: RowChange
-  readonly world: PackedWorld
+  world: PackedWorld
+  /** The accounts that have a seat in `world`. */
+  accounts: readonly string[]
   readonly isLast: boolean
   done(outcome: SaveOutcome): void
 }
@@ -32,16 +35,18 @@ const WHOLE_MS = 2_000
 export class SaveSender {
   readonly #host: SaveSessionHost
   readonly #jobs: TimeSlicedJobs | undefined
-  /** Only a save with a large world has one. */
+  readonly #erasures: SeatErasures
+  /** Only a save with a world has one. */
   #attempt: Attempt | undefined
   #job: { cancel(): void } | undefined
-  /** `world` is the one that the chain ends with. */
-  #written: { readonly chain: WorldChain; readonly world: PackedWorld } | undefined
+  /** `world` is the one that the chain ends with. `accounts` have a seat in any of its lines. */
+  #written: { readonly chain: WorldChain; readonly world: PackedWorld; readonly accounts: Set<string> } | undefined
   /** Kept while a save is repeated. */
   #line: { readonly world: PackedWorld; readonly text: string } | undefined
 
   /** Without `jobs`, a world is encoded at once. */
-  constructor(host: SaveSessionHost, jobs?: TimeSlicedJobs) {
+  constructor(host: SaveSessionHost, jobs?: TimeSlicedJobs, erasures = new SeatErasures()) {
+    this.#erasures = erasures
     this.#host = host
     this.#jobs = jobs
   }
@@ -51,11 +56,17 @@ export class SaveSender {
     this.cancel()
     const row = save.rows.find(({ key }) => isWorldKey(key))
     const world = row?.content as PackedWorld | undefined
-    if (row === undefined || world === undefined || (world.bytes === undefined && world.data.length <= PIECE_LETTERS))
+    if (row === undefined || world === undefined)
       return this.#host.database.ask('save', save, (answer) => done(outcomeOf(answer)))
-    const attempt = { save, row, world, isLast, done }
+    const attempt = { save, row, world, accounts: [], isLast, done }
     this.#attempt = attempt
-    if (isLast && (world.bytes === undefined ? world.data.length : world.bytes.length / 0.75) <= MAX_WHOLE_LETTERS)
+    this.#run(attempt, this.#erasures.cleaned(world), (cleaned) => this.#sendWorld(Object.assign(attempt, cleaned)))
+  }
+
+  #sendWorld(attempt: Attempt): void {
+    const { world, isLast } = attempt
+    if (world.bytes === undefined && world.data.length <= PIECE_LETTERS) this.#save(attempt, this.#host.database, world)
+    else if (isLast && (world.bytes === undefined ? world.data.length : world.bytes.length / 0.75) <= MAX_WHOLE_LETTERS)
       this.#tryWhole(attempt)
     else this.#sendInPieces(attempt)
   }
@@ -83,14 +94,15 @@ export class SaveSender {
     this.#run(attempt, this.#chainTo(attempt), (chain) => this.#sendNextPiece(attempt, chain))
   }
 
-  *#chainTo({ world, isLast }: Attempt): IncrementalWork<WorldChain> {
+  *#chainTo({ world, isLast, accounts }: Attempt): IncrementalWork<WorldChain> {
     const written = this.#written
     if (written?.world === world) return written.chain
     // A last save has no time for a new chain.
     const open = written?.chain.isFull === true && !isLast ? undefined : written?.chain
     const isExtended = open !== undefined && world.bytes !== undefined && (yield* open.extendTo(world.bytes))
     const chain = isExtended ? open : new WorldChain(this.#host.drawId(), yield* this.#textOf(world), world.bytes)
-    this.#written = { chain, world }
+    const before = isExtended ? (written?.accounts ?? []) : []
+    this.#written = { chain, world, accounts: new Set([...before, ...accounts]) }
     return chain
   }
 
@@ -121,11 +133,19 @@ export class SaveSender {
   #save(attempt: Attempt, database: Store, form: Content, failed = () => this.#end(attempt, undefined)): void {
     // Encoding and pieces take time, in which the lease may have ended.
     if (!this.#host.mayAct()) return this.#end(attempt, undefined)
-    const { bytes: _bytes, ...content } = { ...attempt.world, ...form }
+    const { bytes: _bytes, seats: _seats, ...content } = { ...attempt.world, ...form }
     const rows = attempt.save.rows.map((row) => (row === attempt.row ? { ...row, content } : row))
-    database.ask('save', { ...attempt.save, rows }, (answer) => {
+    const accounts = (piecesOf(form) && this.#written?.accounts) ?? new Set(attempt.accounts)
+    const seated = accounts.size > 0 && { seated: this.#erasures.seated(accounts) }
+    database.ask('save', { ...attempt.save, rows, ...seated }, (answer) => {
       if (this.#attempt !== attempt) return
       if (!answer.ok) return failed()
+      if (typeof answer.result === 'object' && 'erasures' in answer.result) {
+        this.#erasures.learn(answer.result.erasures)
+        // The lines of the chain may have such a seat.
+        this.#written = undefined
+        return this.send(attempt.save, attempt.isLast, attempt.done)
+      }
       if (answer.result === 'incomplete') this.#written = undefined
       if (answer.result === 'saved') this.#line = undefined
       this.#end(attempt, outcomeOf(answer))
@@ -148,5 +168,6 @@ export class SaveSender {
 }
 
 function outcomeOf(answer: Answer<'save'>): SaveOutcome {
-  return answer.ok && answer.result !== 'incomplete' ? answer.result : undefined
+  if (!answer.ok || answer.result === 'incomplete') return undefined
+  return typeof answer.result === 'object' && 'erasures' in answer.result ? undefined : answer.result
 }

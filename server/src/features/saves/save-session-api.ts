@@ -27,6 +27,8 @@ export interface SaveSessionRoom {
   onWantedEarly?(): void
   /** Must remove the player of a row that the save session has lost. */
   onGone(key: string): void
+  /** Must remove this player, whose account is erased. */
+  onErased?(playerId: string): void
   /** Must write the rows that were written without content. */
   beforeSave(): void
   /** The effects of `onLeave` that wait for the next save, if there are any. */

@@ -3,6 +3,7 @@
  * Its player does not leave when the room goes to sleep, and is away when the room wakes.
  */
 import type { CloseReason } from '@tickmesh/shared'
+import { LIFT_BAR } from '../../room/backup/seat-notes-for-rollback.ts'
 import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
@@ -35,6 +36,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
   readonly state = SAVED_SEATS
   readonly #rows = new ReplicatedTable(SAVED_SEATS)
   readonly #parts: SavedSeatsParts
+  readonly #joinedMs = new WeakMap<ServerPlayer, number | undefined>()
   #waiting: ServerPlayer[] = []
   /** True once the server has said that it stops. `room.close()` then only hurries the room's sleep. */
   isDraining = false
@@ -61,6 +63,10 @@ export class SavedSeats implements RoomFeature, StateOwner {
     if (!this.isDraining) for (const { seat } of this.#rows.values()) this.#rows.delete(seat)
   }
 
+  admitted(player: ServerPlayer): void {
+    this.#joinedMs.set(player, this.#wallMs)
+  }
+
   stored(): void {
     const { seats, graces, closePolicy } = this.#parts
     if (graces.ofRoom.size + graces.ofPlayers.size + this.#rows.size === 0 || this.#parts.run.world === undefined)
@@ -85,7 +91,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const { teams, graces } = this.#parts
     if (row.who.id !== player.id || row.attributes !== player.attributes.now) return false
     if (row.team !== savedTeam(teams.of(player)) || row.graceMs !== graces.ofPlayers.get(player.id)?.ms) return false
-    return (row.awaySinceMs !== undefined) === player.away
+    return row.roomGraceMs === graces.ofRoom.get(0)?.ms && (row.awaySinceMs !== undefined) === player.away
   }
 
   #save(player: ServerPlayer): void {
@@ -100,7 +106,9 @@ export class SavedSeats implements RoomFeature, StateOwner {
       attributes: player.attributes.now,
       team: savedTeam(teams.of(player)),
       graceMs: graces.ofPlayers.get(id)?.ms,
+      roomGraceMs: graces.ofRoom.get(0)?.ms,
       awaySinceMs: away ? (known?.awaySinceMs ?? this.#wallMs - awayMs) : undefined,
+      joinedMs: known?.joinedMs ?? this.#joinedMs.get(player),
     })
   }
 
@@ -128,12 +136,18 @@ export class SavedSeats implements RoomFeature, StateOwner {
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
+    const before = notes.length
     this.#rows.note(notes, which)
+    if (notes.length > before && this.#rows.size === 0) notes.push(LIFT_BAR)
   }
 
   /** Seats the saved players who have no session: all of them, if the room has slept. */
   adopt(arrival: ResumeContext): void {
     this.#rows.adopt(arrival)
+    for (const player of this.#parts.seats.players) {
+      const row = this.#rows.get(player.seat)
+      if (row?.who.id === player.id) this.#joinedMs.set(player, row.joinedMs)
+    }
     const sessions = arrival.stateTables.of(SESSIONS)
     const rows = [...this.#rows.values()].filter(({ seat }) => !sessions.has(seat))
     if (rows.length === 0) return
@@ -159,6 +173,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const { seat, who, team, graceMs, awaySinceMs, isErased } = row
     const { match, seats, teams, graces, options } = this.#parts
     graces.set(who.id, graceMs)
+    if (graces.ofRoom.size === 0) graces.set(undefined, row.roomGraceMs)
     // After a crash, it is not known when a connected player has gone. Its time begins now.
     const awayMs = Math.max(0, this.#wallMs - (awaySinceMs ?? this.#wallMs))
     const untilMs = options.clock.nowMs() + graces.of(who.id) - awayMs
@@ -166,6 +181,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const session = { ...newSession(seat, who), played: true }
     const pass = options.makeToken(session, () => player)
     const player: ServerPlayer = seats.restore(seat, { ...who, pass }, session, { reason: SLEPT, untilMs, sinceTick })
+    this.#joinedMs.set(player, row.joinedMs)
     if (isErased !== true) player.attributes.adopt(attributes)
     teams.enter(player, team)
   }

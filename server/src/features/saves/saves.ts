@@ -36,6 +36,7 @@ import { SaveSender } from './save-sender.ts'
 import { SaveSession } from './save-session.ts'
 import { WORLD_ROW } from './save-session-api.ts'
 import { type SavingGame, savedFieldsOf } from './saved-fields.ts'
+import { SeatErasures } from './seat-erasures.ts'
 import { SessionTicks } from './session-ticks.ts'
 import { verifyCopy } from './verify-copy.ts'
 import { WorldTakeoverRequests } from './world-takeover-requests.ts'
@@ -207,8 +208,16 @@ export class Saves {
     if (parts.rules.character === undefined && !lasts) return undefined
     const owned = new OwnedEffects()
     const ticks = parts.features.add(new SessionTicks())
-    const sender = new SaveSender(this.#host, parts.options.slicedJobs)
-    const run = new SaveSession(this.#host, 1 - ((this.#runs.size * GOLDEN_RATIO) % 1), owned, ticks, sender)
+    const { slicedJobs, clock, wallMs = () => clock.nowMs() } = parts.options
+    const erasures = new SeatErasures({ wallMs, onErased: (id) => run.room.onErased?.(id) })
+    const sender = new SaveSender(this.#host, slicedJobs, erasures)
+    const run: SaveSession = new SaveSession(
+      this.#host,
+      1 - ((this.#runs.size * GOLDEN_RATIO) % 1),
+      owned,
+      ticks,
+      sender,
+    )
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
     const { database, outbox } = this

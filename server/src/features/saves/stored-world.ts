@@ -36,7 +36,7 @@ import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
 import { ROOM_GRACE } from '../../room/players/grace-periods.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
-import { SAVED_SEATS } from '../../room/seats/saved-seats-state.ts'
+import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
 import type { StateNote } from '../../room/state/replicated-state-api.ts'
 import type { Content } from '../../store/store-api.ts'
 import { IN_PIECES, PIECE_LETTERS } from '../../store/world-pieces.ts'
@@ -49,6 +49,8 @@ declare function atob(base64: string): string
 /** A world in pieces that a save has yet to send has only `bytes`. */
 export interface PackedWorld extends Content {
   readonly bytes?: Uint8Array
+  /** The seats in this world. Without this list, the save reads them from `data`. */
+  readonly seats?: readonly SavedSeat[]
 }
 
 /** The format of a single line. Add a format when the keyframe's layout changes, and keep reading these: worlds sleep for years. */

@@ -3,6 +3,7 @@
 import { ByteReader, ByteWriter, decodeControl, encodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
+import { addWrittenNotes, meaningOf } from './seat-notes-for-rollback.ts'
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
 const NOTE_LIMITS = { ...SERVER_CONTROL_LIMITS, maxBytes: 327_680, maxStringBytes: 270_336 }
@@ -17,7 +18,9 @@ const END_MARKER = ['timer', 0, 0, 0, 'ended under Tickmesh 0.7 or later', null]
 /** Throws BAD_ARGUMENT if a note contains something other than plain data. */
 export function packNotes(notes: readonly StateNote[]): Uint8Array {
   if (notes.length === 0) return NOTHING
-  const packed = notes.map((note) => encodeControl(note, NOTE_LIMITS))
+  const written: StateNote[] = []
+  for (const note of notes) addWrittenNotes(written, note, NOTE_LIMITS)
+  const packed = written.map((note) => encodeControl(note, NOTE_LIMITS))
   const bytes = new Uint8Array(packed.reduce((sum, { length }) => sum + length + 5, 5))
   const writer = new ByteWriter().start(bytes)
   writer.varint(packed.length)
@@ -41,7 +44,10 @@ export function unpackNotes(bytes: Uint8Array): StateNote[] | undefined {
     const decoded = decodeControl(reader.raw(length), NOTE_LIMITS)
     if (!decoded.ok || !Array.isArray(decoded.value)) return undefined
     const all: unknown[] = decoded.value
-    const [kind, ...values] = WRAPPER.every((value, at) => all[at] === value) ? all.slice(WRAPPER.length) : all
+    const bare = WRAPPER.every((value, at) => all[at] === value) ? all.slice(WRAPPER.length) : all
+    const meant = meaningOf(bare, NOTE_LIMITS)
+    if (meant === 'nothing') continue
+    const [kind, ...values] = meant ?? []
     if (typeof kind !== 'string') return undefined
     const isValid = STATE_OF_KIND.get(kind)?.checks[kind]?.(values)
     if (isValid === false) return undefined

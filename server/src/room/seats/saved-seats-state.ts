@@ -15,6 +15,10 @@ export interface SavedSeat {
   readonly awaySinceMs?: number | undefined
   /** True if its account was erased. The player then has the game's initial attributes. */
   readonly isErased?: boolean | undefined
+  /** When the player got the seat, in ms since 1970. Without it, the seat counts as older than any erasure. */
+  readonly joinedMs?: number | undefined
+  /** The room's grace period. A world that 0.8.0 has saved from a copy has it only here. */
+  readonly roomGraceMs?: number | undefined
 }
 
 export const SAVED_SEATS = table<SavedSeat>({
@@ -28,6 +32,8 @@ export const SAVED_SEATS = table<SavedSeat>({
     graceMs: optional(TIME),
     awaySinceMs: optional(TIME),
     isErased: optional(flag),
+    joinedMs: optional(TIME),
+    roomGraceMs: optional(TIME),
   },
   max: 1_000,
 })

@@ -1,0 +1,70 @@
+/**
+ * Keeps the seats of erased accounts out of the saves of one world.
+ *
+ * A save names the accounts of its seats. The database refuses it if it has missed an erasure of one. The save is then
+ * repeated, with the seats from before that erasure made anonymous. So a seat is either saved before the erasure, which
+ * then finds it, or never.
+ */
+import type { IncrementalWork } from '@tickmesh/shared/internal'
+import { unpackNotes } from '../../room/backup/state-change-codec.ts'
+import type { SavedSeat } from '../../room/seats/saved-seats-state.ts'
+import { accountOf } from '../../store/account.ts'
+import type { Erasure, Save } from '../../store/store-api.ts'
+import { savedSeatsIn, withErasedSeats } from './erased-seats.ts'
+import { keyframeOf, lineOf, type PackedWorld } from './stored-world.ts'
+
+interface RunningRoom {
+  wallMs(): number
+  onErased(playerId: string): void
+}
+
+export class SeatErasures {
+  /** By account. `atMs` is by the database's clock, and `wallMs` by that of the seats. */
+  readonly #known = new Map<string, { readonly atMs: number; readonly wallMs: number }>()
+  readonly #room: RunningRoom | undefined
+
+  /** A save from a copy has no room. It takes the database's clock for that of the seats. */
+  constructor(room?: RunningRoom) {
+    this.#room = room
+  }
+
+  /** A slow answer makes an erasure seem later, and never earlier. */
+  learn(erasures: readonly Erasure[]): void {
+    for (const { account, atMs, agoMs } of erasures)
+      this.#known.set(account, { atMs, wallMs: this.#room === undefined ? atMs : this.#room.wallMs() - agoMs })
+  }
+
+  seated(accounts: Iterable<string>): Save['seated'] {
+    return [...accounts].map((account) => ({ account, erasedMs: this.#known.get(account)?.atMs }))
+  }
+
+  /** Returns the world without the seats that are known to be erased, and the accounts of the others. */
+  *cleaned(world: PackedWorld): IncrementalWork<{ world: PackedWorld; accounts: string[] }> {
+    const isErased = (account: string, { joinedMs = Number.NEGATIVE_INFINITY }: SavedSeat) => {
+      const erasure = this.#known.get(account)
+      return erasure !== undefined && joinedMs <= erasure.wallMs
+    }
+    const accounts: string[] = []
+    const erased: string[] = []
+    for (const seat of world.seats ?? (yield* seatsOf(world.data))) {
+      const account = seat.isErased === true ? undefined : accountOf(seat.who.identity)
+      if (account === undefined) continue
+      if (isErased(account, seat)) erased.push(seat.who.id)
+      else accounts.push(account)
+    }
+    if (erased.length === 0) return { world, accounts }
+    const { bytes, ...rest } = world
+    const content = yield* withErasedSeats(bytes === undefined ? world.data : yield* lineOf(bytes), isErased)
+    for (const id of erased) this.#room?.onErased(id)
+    return { world: { ...rest, ...content }, accounts }
+  }
+}
+
+function* seatsOf(text: string): IncrementalWork<SavedSeat[]> {
+  try {
+    return savedSeatsIn(unpackNotes((yield* keyframeOf(text)).session) ?? [])
+  } catch {
+    // No room can wake a damaged world, or read its seats.
+    return []
+  }
+}
