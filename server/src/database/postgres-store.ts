@@ -199,6 +199,8 @@ class PostgresStore implements Backend {
     const calls = requests.map(({ name, given }) => {
       const procedure = chooseProcedure(name, stored)
       if (procedure === undefined) throw new Error(NOT_MIGRATED)
+      // An erasure must tell tables that this user lacks from a database that is away.
+      if (name === 'worldStates' && !procedure.usable) throw new Error(NOT_MIGRATED)
       // A server finds the outbox by this request. It must find none if its saves would leave their effects out.
       if (name === 'keyedEffects' && !chooseProcedure('save', stored)?.inputs.includes('_effects'))
         throw new Error(NOT_MIGRATED)

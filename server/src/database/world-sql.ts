@@ -20,11 +20,12 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
     isDurable: false,
     steps: [
       // A save that has looked for erasures just before this one still has the lock of its save session.
+      // Like renewals, this locks them by id. The `||` keeps the planner from reading the index of all sessions' rows.
       {
         as: 'locked',
-        sql: `SELECT 1 AS one FROM tickmesh_runs WHERE id IN
-              (SELECT run FROM tickmesh_saved WHERE key > :after AND key < 'room;' AND :after = '${WORLD_PREFIX}')
-              ORDER BY id FOR UPDATE`,
+        sql: `SELECT (SELECT 1 FROM tickmesh_runs WHERE id = worlds.run FOR UPDATE) AS one
+              FROM (SELECT run FROM tickmesh_saved WHERE key > :after AND key < 'room;' AND :after = '${WORLD_PREFIX}'
+                    ORDER BY run || '') AS worlds`,
       },
       {
         as: 'states',
