@@ -83,7 +83,7 @@ export type FindingCode =
   | 'BOUND_NEVER_PASSED'
   /**
    * A file may not give what you meant: [tiles without shapes](docs/manual/tiled.md#options-for-walls),
-   * [an unknown name in a Tiled map](docs/manual/tiled.md#what-is-read),
+   * [an unknown name in a Tiled map](docs/manual/tiled.md#reading-a-map),
    * [a level from `gltfpack`](docs/manual/meshes.md#levels-from-blender), or
    * [a trace with a column of times](docs/manual/bad-networks.md#trace-files).
    */
