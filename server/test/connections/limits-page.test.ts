@@ -41,6 +41,7 @@ const FIXED: readonly Limit[] = [
   ['snapshot bytes per player', 'server/src/interest/compiled-interest.ts', 'DEFAULT_BUDGET_BYTES ='],
   ['entity types', 'shared/src/definition/check-definition.ts', 'MAX_ENTITY_TYPES ='],
   ['entity types', 'shared/src/definition/check-definition.ts', 'MAX_FIELDS ='],
+  ['`max` of one type', 'shared/src/definition/check-definition.ts', 'MAX_ROWS ='],
   ['inputs', 'shared/src/definition/check-definition.ts', 'MAX_INPUTS ='],
   ['events, commands, messages', 'shared/src/definition/check-payload-fields.ts', 'MAX_RECORDS ='],
   ['a [list]', 'shared/src/definition/check-collections.ts', 'MAX_LIST_NUMBERS ='],
@@ -54,7 +55,6 @@ const FIXED: readonly Limit[] = [
 const PAGES: Readonly<Record<string, readonly Limit[]>> = {
   'manual/limits.md': FIXED.map(([begins, ...rest]) => [`| ${begins}`, ...rest]),
   'manual/definition.md': [
-    ['| `max` |', 'shared/src/definition/check-definition.ts', 'MAX_ROWS ='],
     ['| `textField(', 'shared/src/definition/check-collections.ts', 'MAX_TEXT_LENGTH ='],
   ],
   'manual/hook-timing.md': [

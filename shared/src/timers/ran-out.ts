@@ -17,6 +17,9 @@ type TimerName<Entity> = {
  * end waits until then. Steps with their commands see it once, and so do the other rules. Clients read the time left, or
  * get an event.
  *
+ * For an entity that it does not predict, a client sees the end only in the timer's last tick. An end that no one has
+ * seen is saved in a character as 0.001 s, if this server has called `ranOut` for that field.
+ *
  *     step(bomb, _input, ctx) {
  *       if (ranOut(bomb, 'fuse')) ctx.despawn(bomb)
  *     }
