@@ -3,10 +3,14 @@
 import { watch } from './calls.js'
 import { act, ask, button, form } from './controls.js'
 import { html, nothing } from './lit-html.js'
+import { accountLink, who } from './names.js'
 import { count, href, LOADING, panel, table, text } from './parts.js'
-import { accountLink, noDatabase } from './record.js'
+import { noDatabase } from './record.js'
 
 /** @typedef {import('../src/database/leaderboards.ts').Leaderboard} Leaderboard */
+
+/** The server lists no more. */
+const MAX_BOARDS = 1_000
 
 /** @param {string[]} parts */
 export function boardsView([chosen]) {
@@ -19,7 +23,10 @@ export function boardsView([chosen]) {
   ])
   const shown = all.find(({ board }) => board === chosen)
   return [
-    panel('Leaderboards', table(['Name', 'Season'], rows, { id: 'boards' }), { wide: !shown || shown.isPast }),
+    panel('Leaderboards', table(['Name', 'Season'], rows, { id: 'boards' }), {
+      wide: !shown || shown.isPast,
+      note: all.length < MAX_BOARDS ? '' : `Only the first ${count(MAX_BOARDS)} by name.`,
+    }),
     shown && !shown.isPast ? seasonPanel(shown) : nothing,
     chosen ? entriesPanel(chosen) : nothing,
   ]
@@ -53,22 +60,22 @@ function entriesPanel(board) {
       isRemoved ? 'removed' : at + 1,
       name,
       count(score),
-      scoreButton(board, account, isRemoved),
-      accountLink(account),
+      scoreButton(board, account, isRemoved, name),
+      accountLink(account, ''),
     ]
   })
-  const note = 'Top 100. Banned accounts are left out.'
+  const note = 'The top 100, and at most 100 removed entries. Banned accounts are left out.'
   return panel(text(board), table(['Rank', 'Name', 'Score', '', 'Account'], rows, { id: 'entries' }), {
     wide: true,
     note,
   })
 }
 
-/** @param {string} board @param {string} account @param {boolean} isRemoved */
-export function scoreButton(board, account, isRemoved) {
+/** @param {string} board @param {string} account @param {boolean} isRemoved @param {string} [name] */
+export function scoreButton(board, account, isRemoved, name) {
   const args = { board, account }
   if (isRemoved) return button('Restore', () => act('board.restore', args, 'Restored.'), { needs: 'change' })
-  const question = html`Remove ${text(account)} from ${text(board)}? It stays hidden until you restore it.`
+  const question = html`Remove ${who(account, name)} from ${text(board)}? It stays hidden until you restore it.`
   const remove = async () => (await ask(question, 'Remove')) && act('board.remove', args, 'Removed.')
   return button('Remove', remove, { needs: 'change', danger: true })
 }

@@ -12,6 +12,7 @@ import { redraw } from './redraw.js'
  * @property {boolean} isShown Whether the newest drawing has used the answer.
  * @property {unknown} [answer]
  * @property {string | undefined} [problem]
+ * @property {boolean} [isGone] Whether the server has said that the room does not run.
  * @property {ReturnType<typeof setTimeout>} [timer]
  */
 
@@ -75,7 +76,7 @@ export async function call(name, args = {}, timeoutMs = CALL_TIMEOUT_MS) {
     useToken('')
     access.refusal = { why, wasTried: token !== '' }
   }
-  throw new Error(why)
+  throw new Error(why, { cause: answer.status })
 }
 
 /**
@@ -94,6 +95,13 @@ export function watch(name, args = {}, everyMs = 1_000, { keepsLast = false } = 
   polls.set(key, Object.assign(poll, { args, everyMs, isShown: true }))
   if (!isSame) void askNow(poll)
   return /** @type {Answer | undefined} */ (poll.answer)
+}
+
+/** Why the answer of a poll with `keepsLast` is out of date, if it is. @param {string} name */
+export function stalenessOf(name) {
+  const { problem, isGone } = polls.get(name) ?? {}
+  if (problem === undefined) return undefined
+  return isGone ? 'not running' : 'no answer'
 }
 
 /** Ends the polls that the drawing has not used. Returns what is wrong with the others. */
@@ -123,6 +131,7 @@ async function askNow(poll) {
     poll.problem = undefined
   } catch (error) {
     poll.problem = messageOf(error)
+    poll.isGone = error instanceof Error && error.cause === 404
   }
   const waitMs = poll.problem !== undefined ? RETRY_MS : poll.requests > 1 ? 0 : poll.everyMs
   poll.requests = 0

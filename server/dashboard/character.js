@@ -9,7 +9,7 @@ import { defaultOf, fieldLike, itemOf, resetInputs, valueInput } from './value-i
 
 /**
  * @typedef {{ path: string[], from?: unknown, to?: unknown, add?: unknown, remove?: unknown }} Change
- * @typedef {{ serial: number, atMs: number, cause: string, differences: Change[] }} Save
+ * @typedef {{ serial: number, atMs: number, cause: string, differences: Change[], edit?: { by: string, changes: string } }} Save
  * @typedef {{ differences: Change[], isRepeated: boolean, isPending?: true }} Result
  * @typedef {{ account: string, character: string }} Whose
  * @typedef {import('./value-input.js').Field} Field
@@ -50,7 +50,7 @@ export function characterPanels(account, character) {
   ])
   const earlier = saves.map((save) => [
     html`${date(save.atMs)} ${save.cause === 'save' ? nothing : html`<span class="badge">${text(save.cause)}</span>`}`,
-    list(save.differences),
+    whatFollowed(save),
     button('Restore', () => goBack(whose, save), { needs: 'change', danger: true }),
   ])
   const warning = problem && html`<p class="bad">The game cannot load this character: ${text(problem)}.</p>`
@@ -59,6 +59,14 @@ export function characterPanels(account, character) {
     panel(html`Character ${text(character)}`, present, { note: 'as last saved' }),
     panel('Earlier saves', table(['Until', 'What changed next', ''], earlier, { id: 'saves' })),
   ]
+}
+
+/** The next kept save may be hours younger than an edit, so its differences include the player's own. @param {Save} save */
+function whatFollowed({ cause, edit, differences }) {
+  if (edit === undefined && cause !== 'edit') return list(differences)
+  const done = edit ? text(`${edit.by}: ${edit.changes || 'no difference'}`) : 'An edit. See the audit log.'
+  return html`<span class="difference mono">${done}</span>
+    <details><summary>With later play</summary>${list(differences)}</details>`
 }
 
 /** @param {unknown} data @param {string[]} above @returns {{ path: string[], value: unknown }[]} */
@@ -137,6 +145,10 @@ async function confirmed(action, args, question, yes) {
   /** @type {Result | undefined} */
   let result = await act(action, { ...args, dryRun: true })
   if (result === undefined) return false
+  if (!result.isRepeated && result.differences.length === 0) {
+    report('This would change nothing, so nothing was saved.', 'bad')
+    return false
+  }
   const notice = action === 'character.goBack' ? html`<p>${LEAVES}</p>` : nothing
   if (!result.isRepeated && !(await ask(html`<p>${question}</p>${list(result.differences)}${notice}`, yes)))
     return false

@@ -2,17 +2,20 @@
 /** What an operator acts with: buttons, forms, the question before an action, and the report after it. */
 import { call, may, messageOf, refresh } from './calls.js'
 import { html, nothing } from './lit-html.js'
-import { text } from './parts.js'
+import { count, text } from './parts.js'
 import { afterDraw, redraw } from './redraw.js'
 
 /** @typedef {{ needs?: 'read' | 'change' | 'dev', danger?: boolean, disabled?: boolean }} ButtonOptions */
 
 const REPORT_MS = 5_000
+/** An action that takes longer says that it is under way. */
+const SLOW_MS = 300
 
 /** @type {{ message: unknown, style: 'good' | 'bad' } | undefined} */
 let shownReport
 /** @type {{ question: unknown, yes: string, answer: (isYes: boolean) => void } | undefined} */
 let asked
+let slowActions = 0
 
 /**
  * Good news goes by itself. Bad news stays until it is closed or replaced.
@@ -41,6 +44,12 @@ function closeReport() {
  */
 export async function act(name, args, done) {
   closeReport()
+  let isSlow = false
+  const timer = setTimeout(() => {
+    isSlow = true
+    slowActions++
+    redraw()
+  }, SLOW_MS)
   try {
     /** @type {Answer} */
     const answer = await call(name, args)
@@ -50,6 +59,9 @@ export async function act(name, args, done) {
     report(messageOf(error), 'bad')
     return undefined
   } finally {
+    clearTimeout(timer)
+    if (isSlow) slowActions--
+    redraw()
     refresh()
   }
 }
@@ -98,6 +110,24 @@ export function form(label, fields, onSubmit, options = {}) {
 }
 
 /**
+ * Says which part of a list is shown, with the buttons for the other parts.
+ * @param {{ count: number, pageSize: number }} list
+ * @param {number} skip
+ * @param {(skip: number) => void} turnTo
+ */
+export function pager({ count: all, pageSize }, skip, turnTo) {
+  if (skip === 0 && all <= pageSize) return nothing
+  const turn = (/** @type {number} */ to) => () => {
+    turnTo(Math.max(0, to))
+    redraw()
+  }
+  const end = Math.min(all, skip + pageSize)
+  return html`<p class="row">${button('Previous', turn(skip - pageSize), { disabled: skip === 0 })}
+    ${button('Next', turn(end), { disabled: end >= all })}
+    <span class="dim">${skip < end ? `${count(skip + 1)} to ${count(end)} of ` : ''}${count(all)}</span></p>`
+}
+
+/**
  * @param {string} fileName
  * @param {BlobPart} data
  */
@@ -114,15 +144,20 @@ export function overlays() {
     // Escape closes the dialog without a value, and must not repeat this answer.
     target.returnValue = ''
   }
+  const cancel = () => document.querySelector('dialog')?.close()
+  const progress = slowActions > 0 ? html`<p><progress></progress> Waiting for the server …</p>` : undefined
   return html`
     <dialog @close=${answer} aria-labelledby="question">
-      <div id="question">${asked?.question}</div>
-      <form method="dialog" class="row">
-        <button autofocus>Cancel</button><button value="yes" class="danger">${asked?.yes}</button>
+      <form method="dialog">
+        <div id="question">${asked?.question}</div>
+        <div class="row">
+          <button type="button" autofocus @click=${cancel}>Cancel</button><button value="yes" class="danger">${asked?.yes}</button>
+        </div>
       </form>
     </dialog>
     <div id="report" role="status">${
-      shownReport &&
-      html`<p class=${shownReport.style}>${shownReport.message}</p><button @click=${closeReport} aria-label="Hide this message">×</button>`
+      shownReport === undefined
+        ? progress
+        : html`<p class=${shownReport.style}>${shownReport.message}</p><button @click=${closeReport} aria-label="Hide this message">×</button>`
     }</div>`
 }

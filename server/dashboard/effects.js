@@ -3,8 +3,9 @@
 import { watch } from './calls.js'
 import { act, ask, button, download, report } from './controls.js'
 import { html, nothing } from './lit-html.js'
+import { accountLink } from './names.js'
 import { count, href, LOADING, panel, table, text } from './parts.js'
-import { accountLink, noDatabase } from './record.js'
+import { noDatabase } from './record.js'
 
 /** @typedef {import('../src/operations/dashboard/effect-actions.ts').OutboxPage} OutboxPage */
 /** @typedef {OutboxPage['effects'][number]} Effect */
@@ -26,16 +27,10 @@ function outboxPanel(skip) {
   const { effects, totals } = page
   const turn = (/** @type {string} */ label, /** @type {number} */ to, /** @type {boolean} */ disabled) =>
     button(label, () => location.assign(href('effects', Math.max(0, to))), { disabled })
-  const retryAll = () =>
-    act(
-      'effects.retry',
-      { all: true },
-      'All effects are due now, except those that are parked for another reason than a crash.',
-    )
   const heads = ['Effect', 'State', 'Age', 'Attempts', '', 'Data and last error']
   const content = html`${table(heads, effects.map(rowOf), { id: 'outbox', empty: 'No effect waits in the outbox.' })}
     <p class="row">${turn('Older', skip - PAGE_EFFECTS, skip === 0)}${turn('Newer', skip + PAGE_EFFECTS, effects.length < PAGE_EFFECTS)}
-      ${button('Retry all', retryAll, { needs: 'change', disabled: totals?.pending === 0 })}</p>`
+      ${button('Retry all', () => retry({ all: true }), { needs: 'change', disabled: totals?.pending === 0 })}</p>`
   const note = totals && `${count(totals.pending)} pending, of which ${count(totals.parked)} parked. The oldest first.`
   return panel('Outbox', content, { wide: true, note })
 }
@@ -44,18 +39,28 @@ function outboxPanel(skip) {
 function rowOf(effect) {
   const { id, name, game, account, state, ageMs, attempts, data, error } = effect
   const disabled = state === 'answered'
-  const retry = () => act('effects.retry', { id }, 'The effect is due now.')
   return [
     html`${text(name)} <small>${text(game)}</small><br /><small class="mono">${text(id)}</small>
       ${account === undefined ? nothing : html`<br />${accountLink(account)}`}`,
     html`<span class=${STYLES[state]}>${state}</span>`,
     age(ageMs),
     attempts,
-    html`${button('Retry', retry, { needs: 'change', disabled: disabled || state === 'running' })}
+    html`${button('Retry', () => retry({ id }), { needs: 'change', disabled: disabled || state === 'running' })}
       ${button('Download', async () => save(await act('effects.get', { id })))}
       ${button('Drop', () => drop(effect), { needs: 'change', danger: true, disabled })}`,
     html`<span class="mono">${text(data)}</span>${error ? html`<br /><span class="warn">${text(error)}</span>` : nothing}`,
   ]
+}
+
+/** @param {{ id: string } | { all: true }} which */
+async function retry(which) {
+  /** @type {string[] | undefined} */
+  const ids = await act('effects.retry', which)
+  if (ids === undefined) return
+  if ('id' in which && ids.length > 0) return report('The effect is due now.', 'good')
+  if ('id' in which) return report('The effect was not retried, because it is running or has just ended.', 'bad')
+  const rest = 'This leaves out running effects, and those that are parked for another reason than a crash.'
+  report(`Effects that are due now: ${count(ids.length)}. ${rest}`, ids.length > 0 ? 'good' : 'bad')
 }
 
 /** @param {Effect} effect */
@@ -89,7 +94,8 @@ function roomsPanel() {
   const pending = shards.reduce((sum, { result }) => sum + (result?.pending ?? 0), 0)
   const content = html`${table(['Effect', 'Age', 'Failures', 'Id'], rows, { id: 'room-effects', empty: 'No effect waits in a room.' })}
     ${shards.map(({ error }) => (error === undefined ? nothing : html`<p class="warn">${text(error)}</p>`))}`
-  return panel('In rooms', content, { wide: true, note: `${count(pending)} pending. Their rooms retry them.` })
+  const cut = rows.length < pending ? ` Showing ${rows.length}: the oldest of each shard.` : ''
+  return panel('In rooms', content, { wide: true, note: `${count(pending)} pending. Their rooms retry them.${cut}` })
 }
 
 /** @param {number} ms */

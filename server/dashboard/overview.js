@@ -51,7 +51,10 @@ export function overviewView() {
     </section>`,
     html`<div id="figures" class="wide">${figures}</div>`,
     shards.length > 1 ? panel('Shards', table(['shard', 'players', 'rooms', ''], shards), { wide }) : nothing,
-    noticePanel(),
-    panel('Recent warnings and errors', table(['time', 'event'], events), { wide }),
+    noticePanel(all.notices, all.noticeCount),
+    panel('Recent warnings and errors', table(['time', 'event'], events), {
+      wide,
+      note: 'The newest 20. The server log has all.',
+    }),
   ]
 }

@@ -3,43 +3,47 @@
 import { watch } from './calls.js'
 import { button } from './controls.js'
 import { html } from './lit-html.js'
-import { date, href, LOADING, panel, table, text } from './parts.js'
+import { accountLink } from './names.js'
+import { date, href, LOADING, panel, table } from './parts.js'
+import { redraw } from './redraw.js'
 
 const PAGE_ENTRIES = 100
 
 /** @param {string[]} parts */
 export function recordView([skipped]) {
   const skip = Number(skipped) || 0
-  const entries = watch('record', { skip }, 3_000)
-  if (entries === null)
+  if (watch('record', { skip }, 3_000) === null)
     return noDatabase('Audit log', 'audit log. The server log has a line "operator-action" for each action')
-  const turn = (/** @type {string} */ label, /** @type {number} */ to, /** @type {boolean} */ disabled) =>
-    button(label, () => location.assign(href('record', Math.max(0, to))), { disabled })
-  const isLast = !Array.isArray(entries) || entries.length < PAGE_ENTRIES
-  const pages = html`<p class="row">${turn('Newer', skip - PAGE_ENTRIES, skip === 0)}${turn('Older', skip + PAGE_ENTRIES, isLast)}</p>`
-  return panel('Audit log', html`${recordTable({ skip })}${pages}`, {
+  const content = recordTable({ skip }, (to) => location.assign(href('record', to)))
+  return panel('Audit log', content, {
     wide: true,
-    note: 'The last 10,000 operator actions.',
+    note: 'The last 10,000 operator actions. Erasing an account removes it from them.',
   })
 }
 
-/** @param {{ account: string } | { skip: number }} which */
-export function recordTable(which) {
+/**
+ * @param {{ account?: string, skip: number }} which
+ * @param {(skip: number) => void} turnTo
+ */
+export function recordTable(which, turnTo) {
   /** @type {import('../src/store/admin-api.ts').AuditLogEntry[] | undefined} */
   const entries = watch('record', which, 3_000)
-  const rows = entries?.map(({ atMs, by, action, account, detail }) => [
+  if (!entries) return LOADING
+  const rows = entries.map(({ atMs, by, action, account, detail }) => [
     date(atMs),
     by,
     action,
     account && accountLink(account),
     detail,
   ])
-  return rows ? table(['When', 'Who', 'Action', 'Account', 'Detail'], rows, { id: 'record' }) : LOADING
-}
-
-/** @param {string} account */
-export function accountLink(account) {
-  return html`<a class="mono" href=${href('players', account)}>${text(account)}</a>`
+  const turn = (/** @type {number} */ by) => () => {
+    turnTo(Math.max(0, which.skip + by))
+    redraw()
+  }
+  const [isFirst, isLast] = [which.skip === 0, entries.length < PAGE_ENTRIES]
+  const pages = html`<p class="row">${button('Newer', turn(-PAGE_ENTRIES), { disabled: isFirst })}
+    ${button('Older', turn(PAGE_ENTRIES), { disabled: isLast })}</p>`
+  return [table(['When', 'Who', 'Action', 'Account', 'Detail'], rows, { id: 'record' }), isFirst && isLast ? '' : pages]
 }
 
 /** @param {string} title @param {string} lacks */

@@ -3,7 +3,7 @@
 import { may } from './calls.js'
 import { act, ask, button, form, report } from './controls.js'
 import { html, nothing } from './lit-html.js'
-import { count, panel, text, visible } from './parts.js'
+import { count, href, panel, table, text, visible } from './parts.js'
 import { resetInputs, valueInput } from './value-input.js'
 
 /** @typedef {import('../src/features/console/room-report.ts').RoomReport} RoomReport */
@@ -54,7 +54,7 @@ export function playerButtons(room, target) {
   const kick = async () => {
     const question = html`Kick ${playerName(target)} (seat ${seat}, account ${text(account)})? The player cannot return to this room until you allow it.`
     const reason = await askReason(question, 'Kick')
-    if (reason !== undefined) await act('room.kick', { room, player, reason }, 'Kicked.')
+    if (reason !== undefined) await act('room.kick', { room, player, reason }, html`Kicked ${playerName(target)}.`)
   }
   const drop = () => act('room.drop-link', { room, player }, 'Disconnected for two seconds.')
   return html`<span>${button('Kick', kick, CHANGE)}
@@ -67,7 +67,7 @@ export function playerButtons(room, target) {
  * @param {string} yes
  */
 async function askReason(question, yes) {
-  const field = html`<label>Reason (shown to players) <input id="reason" size="28" maxlength="300" /></label>`
+  const field = html`<label>Reason (shown to players) <input id="reason" autofocus size="28" maxlength="300" /></label>`
   const isYes = await ask(html`<p>${question}</p><p>${field}</p>`, yes)
   const input = document.querySelector('#reason')
   if (!(input instanceof HTMLInputElement)) return undefined
@@ -107,25 +107,43 @@ export function fieldForm(room, entity, fields, values) {
   return form('Change', inputs, change, DEV)
 }
 
-/** Without a room, the notice goes to all rooms. @param {RoomReport} [live] */
-export function noticePanel(live) {
+/**
+ * Lists the running notices, and sends one.
+ * @param {readonly { message: string, ms: number, room: string | null }[]} notices Null stands for all rooms.
+ * @param {number} total
+ * @param {string | null} room
+ */
+export function noticePanel(notices, total, room = null) {
   const fields = html`<label>Text <input name="text" size="30" maxlength="300" required /></label>
     <label>Minutes <input name="minutes" type="number" value="1" min="0.1" max="1440" step="any" required /></label>`
-  const send = async (/** @type {Record<string, string>} */ values) => {
-    const notice = { text: values.text, minutes: Number(values.minutes ?? 1) }
-    const done = notice.text === '' ? 'The notice is cleared' : 'The notice is shown'
-    if (live !== undefined) return act('room.notice', { room: live.id, ...notice }, `${done}.`)
-    /** @type {NoticeAnswer[] | undefined} */
-    const answers = await act('notice.all', notice)
-    if (answers === undefined) return
-    const errors = answers.flatMap(({ shard, error }) => (error === undefined ? [] : [`${shard}: ${error}`]))
-    const rooms = answers.reduce((sum, { result }) => sum + (result?.rooms ?? 0), 0)
-    report([`${done}. Rooms: ${rooms}.`, ...errors].join(' '), errors.length > 0 ? 'bad' : 'good')
-  }
-  const now = live?.notice
-  const clear = button('Clear', () => send({ text: '' }), { ...CHANGE, disabled: live !== undefined && !now })
-  const content = html`${now && html`<p id="notice">For ${count(Math.ceil(now.ms / 1000))} s more: ${text(now.message)}</p>`}
-    <div class="row bottom">${form('Send', fields, send, CHANGE)}${clear}</div>`
-  const note = 'The status line shows it, also to late joiners.'
-  return panel(live === undefined ? 'Notice to all rooms' : 'Notice', content, { note, wide: true })
+  const send = (/** @type {Record<string, string>} */ values) =>
+    sendNotice(room, { text: values.text, minutes: Number(values.minutes) })
+  const rows = notices.map((one) => [
+    one.room === null ? 'all rooms' : html`<a href=${href('rooms', one.room)}>${text(one.room)}</a>`,
+    one.message,
+    one.ms < 120_000 ? `${Math.ceil(one.ms / 1000)} s` : `${Math.ceil(one.ms / 60_000)} min`,
+    button('Clear', () => sendNotice(one.room, { text: '' }), CHANGE),
+  ])
+  const content = [
+    table(['to', 'notice', 'left', ''], rows, { id: 'notices', empty: 'No notice is running.' }),
+    total > rows.length ? html`<p class="warn">Showing ${rows.length} of ${count(total)} notices.</p>` : nothing,
+    form(room === null ? 'Send to all rooms' : 'Send', fields, send, CHANGE),
+  ]
+  return panel('Notices', content, { note: 'The status line shows them, also to late joiners.', wide: true })
+}
+
+/** @param {string | null} room @param {{ text: string | undefined, minutes?: number }} notice */
+async function sendNotice(room, notice) {
+  const done = notice.text === '' ? 'The notice is cleared' : 'The notice is shown'
+  if (room !== null) return act('room.notice', { room, ...notice }, `${done}.`)
+  /** @type {NoticeAnswer[] | undefined} */
+  const answers = await act('notice.all', notice)
+  if (answers === undefined) return
+  const errors = answers.flatMap(({ shard, error }) =>
+    error === undefined ? [] : shard ? `${shard}: ${error}` : error,
+  )
+  const rooms = answers.reduce((sum, { result }) => sum + (result?.rooms ?? 0), 0)
+  if (errors.length === 0) return report(`${done}. Rooms: ${rooms}.`, 'good')
+  const outcome = errors.length === answers.length ? 'Not confirmed:' : `${done} only on some shards.`
+  report([outcome, ...errors].join(' '), 'bad')
 }

@@ -8,6 +8,7 @@ import { afterDraw, redraw } from './redraw.js'
 
 /** @typedef {import('../src/features/console/tick-inspection.ts').TickInspection} Moment */
 /** @typedef {import('../src/features/console/minimap-entity-outlines.ts').Outline} Outline */
+/** @typedef {import('../src/features/console/minimap-level-outlines.ts').LevelOutlines} Level */
 /**
  * @typedef {object} MapOptions
  * @property {string} room
@@ -34,11 +35,11 @@ let camera = newCamera()
  */
 export function roomMap(moment, options) {
   const { room, levelKey, onPick } = options
-  /** @type {Outline[]} */
-  const level = watch('room.level', { room, levelKey }, Infinity) ?? []
+  /** @type {Level} */
+  const level = { walls: [], shapes: [], isCut: false, ...watch('room.level', { room, levelKey }, Infinity) }
   if (camera.key !== `${levelKey} ${room}`) camera = newCamera(`${levelKey} ${room}`)
   const figures = moment.types.flatMap((type) => type.figures)
-  for (const outline of level) include(outline)
+  for (const outline of [...level.walls, ...level.shapes]) include(outline)
   for (const [, , , ...outline] of figures) include(outline)
   for (const { columns, rows, size } of moment.grids)
     include([(columns * size) / 2, (rows * size) / 2, columns * size, rows * size, 0, 0])
@@ -72,6 +73,10 @@ export function roomMap(moment, options) {
       ${button('Zoom out', zoomBy(0.5), { disabled: camera.zoom <= 1 })}
       <small>${Number.isNaN(x) ? 'Click an entity or a cell.' : `${moment.axes}: ${count(x)}, ${count(y)}`}</small>${cells}
       ${isCut ? html`<small class="warn">The map shows only ${count(figures.length)} shapes.</small>` : nothing}
+      ${level.isCut ? html`<small class="warn">The level is too large to draw in full.</small>` : nothing}
+      ${moment.omittedGrids > 0 ? html`<small class="warn">Grids that are not drawn: ${moment.omittedGrids}.</small>` : nothing}
+      ${level.walls.length > 0 ? html`<small>Grey areas are solid.</small>` : nothing}
+      ${level.shapes.length > 0 ? html`<small>Grey outlines are shapes in the level's data, which need not be solid.</small>` : nothing}
     </div>`
 }
 
@@ -108,7 +113,7 @@ function matrixOf({ clientWidth, clientHeight }, { types, picked, isYUp }) {
 
 /**
  * @param {Moment} moment
- * @param {Outline[]} level
+ * @param {Level} level
  * @param {MapOptions} options
  */
 function paint(moment, level, { seat, ghost, overlay }) {
@@ -141,7 +146,8 @@ function paint(moment, level, { seat, ghost, overlay }) {
       .flatMap(({ figures }) => figures)
       .flatMap(([id, owner, isGot, ...one]) => (test(id, owner, isGot) ? [one] : []))
 
-  draw(level, '--dim', 0.12, 0.35)
+  draw(level.walls, '--dim', 0.3, 0.35)
+  draw(level.shapes, '--dim', 0, 0.6)
   for (const [index, { columns, size, cells, initial, hidden }] of moment.grids.entries()) {
     context.globalAlpha = 0.5
     for (const [at, raw] of cells.entries()) {

@@ -1,7 +1,7 @@
 // @ts-check
 /** Goes back in time: the slider, the download, and shots. The first drag holds the past, so that it stays put. */
-import { watch } from './calls.js'
-import { act, button, download } from './controls.js'
+import { call, messageOf, watch } from './calls.js'
+import { act, button, download, report } from './controls.js'
 import { html, nothing } from './lit-html.js'
 import { count, cssColour, facts, milliseconds, panel, table, text } from './parts.js'
 import { redraw } from './redraw.js'
@@ -13,6 +13,8 @@ import { redraw } from './redraw.js'
 
 /** Asking again tells the server that the clip is still in use. */
 const KEEP_MS = 20_000
+/** The server keeps no more. */
+const MAX_SHOTS = 1_000
 const SHORTER = {
   young: 'The match started then.',
   arrived: 'The buffer was reset by a live migration, a failover or a wake-up.',
@@ -24,9 +26,13 @@ const SHORTER = {
 
 /**
  * `ago` is the place of the slider, in ticks before the end of the past. It is undefined while the match is live.
- * @type {{ room: string, ago?: number, clip?: ReplayClip, shot?: number | undefined, isSaving?: boolean }}
+ * @type {{ room: string, ago?: number, clip?: ReplayClip, file?: Promise<Blob | undefined>, shot?: number | undefined, isSaving?: boolean }}
  */
 let state = { room: '' }
+// An operator who comes back to a room expects to see it live.
+addEventListener('hashchange', () => {
+  state = { room: '' }
+})
 
 /**
  * The moment under the slider, with the options that draw its shot on the map. Undefined while the match is live.
@@ -64,7 +70,7 @@ export function pastPanel(past, { room, seat }) {
       .value=${String(-(ago ?? 0))} ?disabled=${ticks === 0} @input=${drag} />
     <div class="row">
       ${ago === undefined ? button('Freeze', () => goBack(0), { disabled: ticks === 0 }) : button('Back to live', toLive)}
-      ${button('Download', save, { disabled: ticks === 0 || state.isSaving === true })}
+      ${button(state.isSaving ? 'Downloading …' : 'Download', save, { disabled: ticks === 0 || state.isSaving === true })}
       ${clip && shotButtons(clip, seat)}
       <span id="past-time" class=${past ? 'warn' : 'dim'}>${
         past
@@ -87,8 +93,10 @@ async function goBack(ago, shot) {
   Object.assign(own, { ago, shot })
   redraw()
   if (!isLive) return
+  /** @type {ReplayClip | undefined} */
   const clip = await act('past.hold', { room: own.room })
-  Object.assign(own, clip ? { clip } : { ago: undefined })
+  // The server drops the clip with its room, which ends when the last player is kicked. So fetch the file now.
+  Object.assign(own, clip ? { clip, file: fetchFile(own.room, clip).catch(() => undefined) } : { ago: undefined })
   redraw()
 }
 
@@ -96,22 +104,32 @@ async function save() {
   const own = state
   const { room } = own
   own.isSaving = true
+  redraw()
   /** @type {ReplayClip | undefined} */
   const clip = own.clip ?? (await act('past.hold', { room }))
-  const parts = []
-  for (let from = 0; clip !== undefined;) {
-    /** @type {{ base64: string, next?: number } | undefined} */
-    const part = await act('past.file', { room, clip: clip.lastTick, from })
-    if (part === undefined) break
-    parts.push(Uint8Array.from(atob(part.base64), (byte) => byte.charCodeAt(0)))
-    if (part.next === undefined) {
-      download(`${room.replace(/[^\w-]/g, '_')}-${clip.lastTick}.tickmesh`, new Blob(parts))
-      break
-    }
-    from = part.next
+  try {
+    if (clip !== undefined)
+      download(
+        `${room.replace(/[^\w-]/g, '_')}-${clip.lastTick}.tickmesh`,
+        (await own.file) ?? (await fetchFile(room, clip)),
+      )
+  } catch (error) {
+    report(messageOf(error), 'bad')
   }
   own.isSaving = false
   redraw()
+}
+
+/** @param {string} room @param {ReplayClip} clip */
+async function fetchFile(room, { lastTick }) {
+  const parts = []
+  for (let from = 0; ;) {
+    /** @type {{ base64: string, next?: number }} */
+    const { base64, next } = await call('past.file', { room, clip: lastTick, from })
+    parts.push(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0)))
+    if (next === undefined) return new Blob(parts)
+    from = next
+  }
 }
 
 /**
@@ -134,7 +152,7 @@ function shotButtons({ shots, lastTick, tickRate }, seat) {
   const pick = (/** @type {{ target: HTMLSelectElement }} */ { target }) => show(all[Number(target.value)])
   return html`${button('Earlier shot', () => show(earlier), { disabled: !earlier })}
     <select aria-label="Shot" @change=${pick}>
-      <option value="-1" .selected=${chosen === undefined}>Shots: ${listed.length}</option>${options}</select>
+      <option value="-1" .selected=${chosen === undefined}>Shots: ${listed.length}${shots.length < MAX_SHOTS ? '' : ', the newest'}</option>${options}</select>
     ${button('Later shot', () => show(later), { disabled: !later })}`
 }
 

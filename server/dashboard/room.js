@@ -1,6 +1,6 @@
 // @ts-check
 /** One room, live: its map and entities, its players, what it keeps, and what it sends. */
-import { watch } from './calls.js'
+import { stalenessOf, watch } from './calls.js'
 import { button } from './controls.js'
 import { html, nothing } from './lit-html.js'
 import { bytes, count, facts, href, LOADING, milliseconds, panel, table, text } from './parts.js'
@@ -33,30 +33,42 @@ export function roomView(room) {
   /** @type {RoomReport | undefined} */
   const live = watch('room.view', query, POLL_MS, { keepsLast: true })
   if (live?.id !== room) return html`<div class="title"><h1>${text(room)}</h1></div>${LOADING}`
-  const { levelKey, chosen, state } = live
+  const { levelKey, chosen } = live
+  const staleness = stalenessOf('room.view')
+  const state = staleness ?? live.state
   const past = pastMoment(query)
   const { moment } = past ?? live
   const shown = { ...query, seat: past ? 0 : (chosen?.seat ?? 0) }
   const onPick = (/** @type {number} */ entity) => choose({ entity })
   const map = roomMap(moment, { room, levelKey, seat: chosen?.seat, onPick, ...past?.onMap })
-  const note = shown.seat ? `Dimmed entities are not replicated to seat ${shown.seat}.` : ''
+  const note = seatNote(chosen?.seat, past !== undefined)
+  // Shards of 0.8.0 report no notices.
+  const notices = (live.notices ?? []).map(({ to, ...notice }) => ({ ...notice, room: to === 'room' ? room : null }))
   return html`<div class="title"><h1>${text(room)}</h1>
-      <span id="room-state" class="badge ${state === 'running' ? 'good' : state === 'held' ? 'bad' : 'dim'}">${STATES[state] ?? state}</span>
+      <span id="room-state" class="badge ${state === 'running' ? 'good' : staleness || state === 'held' ? 'bad' : 'dim'}">${STATES[state] ?? state}</span>
       <small>${text(live.game)}, tick <span id="room-tick">${live.tick}</span></small>
-      ${roomButtons(live)}
+      ${staleness ? nothing : roomButtons(live)}
     </div>
     ${pastPanel(past, query)}${map === undefined ? nothing : panel('Map', map, { note })}
     <div class="stack">${shotPanel(past)}${roomPanel(live)}${pickedPanel(moment, past ? undefined : room)}</div>
     ${playersPanel(live)}${entitiesPanel(moment, shown, choose)}
-    ${bytesPanel(live)}${messagesPanel(live)}${attributesPanel(live)}${statePanel(live)}${timersPanel(live)}${noticePanel(live)}`
+    ${bytesPanel(live)}${messagesPanel(live)}${attributesPanel(live)}${statePanel(live)}${timersPanel(live)}${noticePanel(notices, notices.length, room)}`
+}
+
+/** @param {number | undefined} seat @param {boolean} isPast */
+function seatNote(seat, isPast) {
+  if (!seat) return ''
+  if (!isPast) return `Dimmed entities are not replicated to seat ${seat}.`
+  return html`<span class="warn">The replay does not record what seat ${seat} received. This is the server's whole world.</span>`
 }
 
 /** @param {RoomReport} live */
-function roomPanel({ stats, tickRate, awake, state }) {
+function roomPanel({ stats, bots = 0, tickRate, awake, state }) {
   const late = milliseconds(stats.tickLatenessP99Ms)
   const awakeText = awake && html`Because ${text(awake.because)}.<br /><small>${awake.remedy}</small>`
   const content = facts([
-    ['players', `${stats.players}, with ${stats.away} disconnected; ${stats.spectators} spectators`],
+    ['players', `${stats.players - bots}, with ${stats.away} disconnected`],
+    ['others', `${bots} bots, ${stats.spectators} spectators`],
     ['ticks', `${tickRate} Hz, mean duration ${milliseconds(stats.tickDurationMeanMs)}, p99 lateness ${late}`],
     ['awake', html`<span id="room-awake">${awakeText ?? (state === 'resting' ? 'No, the room is idle.' : '')}</span>`],
   ])
@@ -122,7 +134,9 @@ function bytesPanel({ bytes: all, chosen }) {
 function messagesPanel({ messages }) {
   const rows = messages.map((one) => [one.tick, `${one.way} ${one.who}`, one.name, one.text])
   const empty = 'None since you opened this room.'
-  return panel('Messages', table(['tick', 'seat', 'name', 'values'], rows, { id: 'room-messages', empty }))
+  return panel('Messages', table(['tick', 'seat', 'name', 'values'], rows, { id: 'room-messages', empty }), {
+    note: rows.length > 0 ? `The newest ${rows.length}.` : '',
+  })
 }
 
 /** @type {(values: object, owner: string) => string[][]} */

@@ -110,6 +110,7 @@ export type { Requests } from './game/rpc-types.ts'
 export { MAX_TEAM, type Teams } from './game/teams.ts'
 export type { UntypedDefinition, UntypedEntity } from './game/untyped-definition.ts'
 export {
+  ACCOUNT_ERASED,
   MAX_BUILD_NAME,
   NEW_LEVEL,
   ROOM_OF_OTHER_VERSION,

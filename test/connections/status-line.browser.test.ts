@@ -4,6 +4,7 @@ import type { RequestListener } from 'node:http'
 import { fileURLToPath } from 'node:url'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import type { ShapeOf } from '@tickmesh/shared'
+import { ACCOUNT_ERASED } from '@tickmesh/shared/internal'
 import type { Browser, Page } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
@@ -113,7 +114,17 @@ it("a player reads the operators' notice as text while it holds, and stays out a
   const page = await open()
   await plays(page, 'main 1')
   await reads(page, '<b>Maintenance</b> at noon')
+  await page.setViewportSize({ width: 390, height: 720 })
+  await act('room.notice', { text: `https://example.com/${'x'.repeat(280)}`, minutes: 60 })
+  await reads(page, /at noon\shttps:/)
+  expect(await page.locator('tickmesh-status').evaluate((line) => line.scrollWidth)).toBeLessThan(390)
+  await keepScreenshot(page, 'status-notice')
   await act('room.notice', { text: 'Soon', minutes: 0.005 })
+  await reads(page, /at noon$/)
+  await page.getByRole('button', { name: 'Close' }).click()
+  await readsNothing(page)
+  await act('room.notice', { text: 'New', minutes: 0.02 })
+  await reads(page, /^New$/)
   await readsNothing(page)
 
   await act('room.kick', { player: (await act('room.view', {})).players[0].id, reason: 'Be kind.' })
@@ -210,6 +221,13 @@ it('a stall reads "Reconnecting" only without a connection, and keeps a translat
     ['Waiting for the match …', 'Reconnecting …'],
     ['Verbinde …', 'Verbinde …'],
   ])
+})
+
+it('an erased player does not read that it plays in another tab', async () => {
+  const page = await open()
+  await plays(page, 'main 1')
+  await page.evaluate(`statusLine().ended({ code: 'REPLACED', message: '${ACCOUNT_ERASED}' }, () => {})`)
+  await reads(page, 'Your account was deleted.')
 })
 
 it("players read the game's own reasons, and no message that the server has written for developers", async () => {

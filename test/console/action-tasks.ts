@@ -28,7 +28,7 @@ export function actionTasks(rig: ConsoleRig): void {
     const all = [await listen('told-a'), await listen('told-b'), await listen('told-c')]
     const first = await rig.open()
     await first.getByLabel('Text').fill('Maintenance at noon')
-    await press(first, 'Send')
+    await press(first, 'Send to all rooms')
     for (const told of all) await hears(told, 'Maintenance at noon')
     await rig.shoot(first, 'notice')
     await press(first, 'Clear')
@@ -37,7 +37,7 @@ export function actionTasks(rig: ConsoleRig): void {
     const page = await rig.open('rooms/told-a')
     await page.getByLabel('Text').fill(CHAT)
     await press(page, 'Send')
-    await page.locator('#notice').getByText(SHOWN_CHAT).waitFor()
+    await page.locator('#notices').getByText(SHOWN_CHAT).waitFor()
     await expect.poll(() => all.map((told) => told.at(-1))).toEqual([CHAT, '', ''])
   })
 

@@ -24,7 +24,8 @@ export function characterTasks(rig: ConsoleRig): void {
     const hero = () => player.debug.server.hero.ownedBy(player.seat)
     const playsOnWith = (has: (own: NonNullable<ReturnType<typeof hero>>) => boolean) =>
       vi.waitUntil(() => player.open && [hero()].some((own) => own !== undefined && has(own)), PATIENCE)
-    const find = async () => (await rig.call<{ account: string }[]>('account.find', { text: 'Edda' }))[0]
+    const find = async () =>
+      (await rig.call<{ found: { account: string }[] }>('account.find', { text: 'Edda' })).found[0]
     const { account } = await vi.waitUntil(find, PATIENCE)
     const page = await rig.open(`players/${encodeURIComponent(account)}`)
     const dialog = page.getByRole('dialog')
@@ -41,7 +42,7 @@ export function characterTasks(rig: ConsoleRig): void {
 
     const command = rig.project.run('account', 'change', account, 'bag', '--add={"item":"potion","count":1}')
     expect(await command.exited, command.text()).toBe(0)
-    await page.locator('#saves').getByText('+ {"item":"potion","count":1}').waitFor()
+    await page.locator('#saves').getByText('bag: add {"item":"potion","count":1}').waitFor()
     await page.locator('#character tr', { hasText: 'bag' }).getByRole('button').click()
     async function previews(difference: string, answer: string): Promise<void> {
       await page.getByRole('button', { name: 'Preview' }).click()
@@ -64,9 +65,9 @@ export function characterTasks(rig: ConsoleRig): void {
     await previews('+ {"item":"sword","count":1}', 'Change')
     await playsOnWith(({ bag }) => JSON.stringify(bag).includes('sword'))
     await page.locator('#record').getByText('bag: add {"item":"sword","count":1}').waitFor()
-    await page.locator('#saves').getByText('sword').waitFor()
+    await page.locator('#saves').getByText(`${rig.operator}: bag: add {"item":"sword"`).waitFor()
 
-    await page.locator('#saves tr', { hasText: 'gold' }).getByRole('button').click()
+    await page.locator('#saves tr', { hasText: 'gold: from 0 to 100' }).getByRole('button').click()
     await dialog.getByText('can be duplicated').waitFor()
     await dialog.getByRole('button', { name: 'Restore' }).click()
     await isBackWith(0)

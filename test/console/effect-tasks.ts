@@ -1,14 +1,13 @@
 /** The outbox: reading, retrying and dropping effects. */
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { dialStore } from '../../server/src/database/open-store.ts'
+import { visitStore } from '../../server/src/database/open-store.ts'
 import { askerOf } from '../stores/store-suite.ts'
 import { CHAT, type ConsoleRig, SHOWN_CHAT, TOKENS } from './rig.ts'
 
 export function effectTasks(rig: ConsoleRig): void {
   it('an operator reads why an effect fails, retries it, and keeps the data of a dropped one', async () => {
-    const store = await dialStore(join(rig.project.folder, 'data/tickmesh.db'))
+    const store = await visitStore(rig.database)
     onTestFinished(() => store.close())
     const { ask } = askerOf(() => store)
     // No server runs this game, so its effects stay.
@@ -35,6 +34,8 @@ export function effectTasks(rig: ConsoleRig): void {
     await rig.shoot(page, 'effects')
     await row.getByRole('button', { name: 'Retry' }).click()
     await page.getByText('The effect is due now.').waitFor()
+    await page.getByRole('button', { name: 'Retry all' }).click()
+    await page.getByText('Effects that are due now: 2.').waitFor()
     await row.getByRole('button', { name: 'Drop' }).click()
     const download = page.waitForEvent('download')
     await page.getByRole('dialog').getByRole('button', { name: 'Drop' }).click()

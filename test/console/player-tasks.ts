@@ -52,7 +52,7 @@ export function playerTasks(rig: ConsoleRig): void {
   it('a player is found by name, leaves a leaderboard and a season, and is exported and erased', async () => {
     const { player, account } = await enter('finding', 'Zed\u202e<i>x</i>')
     await player.leave()
-    await expect.poll(() => rig.call('account.find', { text: 'zed' }), SOON).toHaveLength(1)
+    await expect.poll(() => rig.call('account.find', { text: 'zed' }), SOON).toMatchObject({ found: [{ rooms: [] }] })
     await rig.join('finding', 'Zed', 'finding')
     const page = await rig.open('players')
     await page.getByLabel('Id, name or login').fill('zE')

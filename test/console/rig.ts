@@ -7,9 +7,10 @@ import { game as quest } from '../../examples/starters/quest/src/game.ts'
 import { game as strike } from '../../examples/starters/strike/src/game.ts'
 import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
 import { type Running, SampleProject } from '../../tickmesh/test/cli/sample-project.ts'
+import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
 
 export type Starter = 'quest' | 'strike'
-export type Way = 'one server' | 'two shards' | 'dev'
+export type Way = 'one server' | 'two shards' | 'two shards on PostgreSQL' | 'dev'
 
 /** The record names the first token `ann`. */
 export const TOKENS = { change: 'a-token-that-may-change', read: 'a-token-that-only-reads' }
@@ -21,7 +22,7 @@ export const CHAT = '<img src=x onerror=alert(1)>\u2067\u202eolleh'
 export const SHOWN_CHAT = '<img src=x onerror=alert(1)>[U+2067][U+202E]olleh'
 
 const DESKTOP = { width: 1280, height: 900 }
-const PHONE = { width: 390, height: 800 }
+export const PHONE = { width: 390, height: 800 }
 const PATIENCE = { timeout: 60_000, interval: 200 }
 const OUTPUT = new URL('../../test-output/console/', import.meta.url)
 
@@ -35,7 +36,7 @@ export class ConsoleRig {
   /** Of the console's page. */
   address = ''
   #gameUrl = ''
-  #parts: { project?: SampleProject; command?: Running; browser?: Browser } = {}
+  #parts: { project?: SampleProject; command?: Running; browser?: Browser; postgres?: PostgresProcess } = {}
   #contexts: BrowserContext[] = []
   #problems: string[] = []
 
@@ -51,6 +52,7 @@ export class ConsoleRig {
     afterAll(async () => {
       await this.#parts.browser?.close()
       await this.#parts.project?.remove()
+      await this.#parts.postgres?.end()
     })
   }
 
@@ -58,6 +60,17 @@ export class ConsoleRig {
   get project(): SampleProject {
     if (this.#parts.project === undefined) throw new Error('The rig has not started. Use it inside of a test.')
     return this.#parts.project
+  }
+
+  /** The name under which the audit log has the actions. */
+  get operator(): string {
+    return this.way === 'dev' ? 'author' : 'ann'
+  }
+
+  /** The server's database, for `visitStore`. */
+  get database(): string {
+    const { postgres } = this.#parts
+    return postgres ? `postgres://admin@127.0.0.1:${postgres.port}/postgres` : `${this.project.folder}/data/tickmesh.db`
   }
 
   /** All that the server has printed. */
@@ -81,7 +94,7 @@ export class ConsoleRig {
     await page.goto(`${this.address}#/${path}`)
     if (token === '') return page
     // A shard shows its own machine the cluster's tables without a token.
-    if (this.way === 'two shards') await page.getByRole('button', { name: 'Sign in for rooms' }).click()
+    if (this.way.startsWith('two shards')) await page.getByRole('button', { name: 'Sign in for rooms' }).click()
     await page.getByLabel('Token').fill(token)
     await page.keyboard.press('Enter')
     await page.locator('nav').waitFor()
@@ -115,13 +128,15 @@ export class ConsoleRig {
     const file = `${this.starter}-${this.way}-${name}`.replaceAll(' ', '-')
     const save = (screen: string) =>
       page.screenshot({ path: new URL(`${file}-${screen}.png`, OUTPUT).pathname, fullPage: true })
+    const before = page.viewportSize() ?? DESKTOP
+    await page.setViewportSize(DESKTOP)
     await save('desktop')
     await page.emulateMedia({ colorScheme: 'dark' })
     await page.setViewportSize(PHONE)
     await save('phone')
     expect(await page.evaluate(() => document.documentElement.scrollWidth), 'the width on a phone').toBe(PHONE.width)
     await page.emulateMedia({ colorScheme: 'light' })
-    await page.setViewportSize(DESKTOP)
+    await page.setViewportSize(before)
     await expectOnlyText(page)
   }
 
@@ -131,8 +146,9 @@ export class ConsoleRig {
     this.#parts.project = project
     // `nameOf` removes the characters that these tests are about. Other games do not use it.
     project.change('src/server.ts', 'nameOf(player,', 'Object(player.options).name || nameOf(player,')
+    if (this.way.endsWith('PostgreSQL')) this.#parts.postgres = await startPostgres([])
     // `strike` saves nothing, so its players have accounts only with this setting.
-    Object.assign(project.variables, { TICKMESH_DATABASE: 'data/tickmesh.db', LOG_LEVEL: 'info' })
+    Object.assign(project.variables, { TICKMESH_DATABASE: this.database, LOG_LEVEL: 'info' })
     if (this.way === 'dev') await this.#startDev(project)
     else await this.#startBuilt(project)
     this.#parts.browser = await launchChromium()
@@ -154,7 +170,7 @@ export class ConsoleRig {
       '--host=127.0.0.1',
       `--console-change-tokens=ann:${TOKENS.change}`,
       `--console-read-tokens=bob:${TOKENS.read}`,
-      ...(this.way === 'two shards' ? ['--shards=2'] : []),
+      ...(this.way.startsWith('two shards') ? ['--shards=2'] : []),
     )
     this.#parts.command = command
     const [, page = ''] = await command.prints(/The game is at (\S+)/)

@@ -255,6 +255,19 @@ describe('a notice', () => {
     expect([ann.notices, bob.notices, late.notices]).toEqual([both, both, []])
   })
 
+  it('to a room shows beside the one to all, which stays when the shorter one ends in an idle room', async () => {
+    const { lab, join, room, act } = start()
+    const ann = await join()
+    act('notice.all', { text: 'Soon', minutes: 30 })
+    act('room.notice', { text: 'Here', minutes: 0.07 })
+    await lab.run(4_500)
+    expect([room().lifecycle.idle.isOn, ann.notices]).toEqual([true, [told('Soon'), told('Soon\nHere'), told('Soon')]])
+    act('room.notice', { text: 'Again', minutes: 1 })
+    act('notice.all', { text: '' })
+    await lab.run(100)
+    expect(ann.notices.at(-1)).toEqual(told('Again'))
+  })
+
   it('that is taken back while a page has no link goes when the page is back', { tags: ['long'] }, async () => {
     const { lab, net, join, act, idOf } = start()
     const links: Link[] = []
@@ -274,9 +287,15 @@ describe('a notice', () => {
     expect([ann.notices, fan.notices, newFan.notices]).toEqual([both, both, []])
   })
 
-  it.each([{ text: 7 }, { text: 'x'.repeat(301) }, { text: 'x', minutes: 0 }, { text: 'x', minutes: '5' }])(
-    'is refused if its text or time is of no use (%#)',
-    (args) => expect(() => start().act('notice.all', args)).toThrow('BAD_ARGUMENT'),
+  it.each([
+    { text: 7 },
+    { text: '  ' },
+    {},
+    { text: 'x'.repeat(301) },
+    { text: 'x', minutes: 0 },
+    { text: 'x', minutes: '5' },
+  ])('is refused if its text or time is of no use (%#)', (args) =>
+    expect(() => start().act('notice.all', args)).toThrow('BAD_ARGUMENT'),
   )
 })
 

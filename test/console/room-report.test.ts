@@ -230,7 +230,7 @@ describe('the report of a room', () => {
   it('has no map and no table for a game without entities', async () => {
     const { look, room } = await roomWith({ attributes: { room: { round: 1 } } }, {})
     expect(look()).toMatchObject({ attributes: { round: 1 }, moment: { types: [], grids: [], table: undefined } })
-    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual([])
+    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual({ walls: [], shapes: [], isCut: false })
   })
 })
 
@@ -262,10 +262,10 @@ describe('the map', () => {
     const onCreate = (room) => void room.spawn('crate', { x: 1, y: 2, z: 3, qy: Math.sin(0.25), qw: Math.cos(0.25) })
     const { look, room } = await roomWith({ entities: { crate } }, { onCreate })
     expect(look().moment.types[0].figures).toEqual([[1, 0, 1, 1, 3, 4, 2, 0, expect.closeTo(-0.5)]])
-    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual([[20, 30, 4, 2, 0, 0]])
+    expect(runToCompletion(levelOutlines(room.match.sim.world)).walls).toEqual([[20, 30, 4, 2, 0, 0]])
   })
 
-  it('finds walls, steep triangles and tiles in a level, and passes over other data', async () => {
+  it('finds walls, steep triangles and solid tiles in a level, and passes over other data', async () => {
     const layer = (cells) => ({ left: 0, top: 0, width: 2, cells })
     const data = {
       walls: [
@@ -280,19 +280,28 @@ describe('the map', () => {
         orientation: 'orthogonal',
         tileWidth: 8,
         tileHeight: 8,
-        layers: [layer([1, 1, 1, 1]), layer([2, 2, 2, 0])],
+        tilesets: [{ tiles: [{ tile: 2, properties: { solid: true } }] }],
+        // The solid tiles are in the lowest layer, one of them flipped, below a road.
+        layers: [layer([2, 0x80000002, 2, 1]), layer([0, 0, 0, 3])],
       },
       other: { points: [1], triangles: ['x', null] },
     }
     const { room } = await roomWith({ level: level() }, { onCreate: (room) => room.setLevel(data) })
-    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual([
-      [1, 2, 3, 4, 0, 0],
-      [1, 2, 6, 6, 3, 0],
-      [2, 0, 4, 0, 0, 0],
-      [3, 1, 6, 0, 0, 0],
-      [8, 4, 16, 8, 0, 0],
-      [4, 12, 8, 8, 0, 0],
-    ])
+    expect(runToCompletion(levelOutlines(room.match.sim.world))).toEqual({
+      shapes: [
+        [1, 2, 3, 4, 0, 0],
+        [1, 2, 6, 6, 3, 0],
+        [2, 0, 4, 0, 0, 0],
+      ],
+      walls: [
+        [3, 1, 6, 0, 0, 0],
+        [8, 4, 16, 8, 0, 0],
+        [4, 12, 8, 8, 0, 0],
+      ],
+      isCut: false,
+    })
+    const many = Array(3_001).fill(data.walls[0])
+    expect(runToCompletion(levelOutlines({ game: room.match.game, level: many })).isCut).toBe(true)
   })
 })
 

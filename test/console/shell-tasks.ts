@@ -24,8 +24,8 @@ export function shellTasks(rig: ConsoleRig): void {
     expect(await page.evaluate(() => document.activeElement?.tagName)).toBe('MAIN')
 
     const cluster = page.locator('nav').getByText('Cluster')
-    expect(await cluster.count()).toBe(rig.way === 'two shards' ? 1 : 0)
-    if (rig.way !== 'two shards') return
+    expect(await cluster.count()).toBe(rig.way.startsWith('two shards') ? 1 : 0)
+    if (!rig.way.startsWith('two shards')) return
     await cluster.click()
     await page.locator('#members tr').nth(2).waitFor()
     await rig.shoot(page, 'cluster')
@@ -66,7 +66,7 @@ export function shellTasks(rig: ConsoleRig): void {
   it('a wrong token is refused, a right one is never stored, and signing out forgets it', async () => {
     const page = await rig.open('rooms', '')
     const signIn = page.getByRole('button', { name: 'Sign in' })
-    if (rig.way === 'two shards') await signIn.click()
+    if (rig.way.startsWith('two shards')) await signIn.click()
     await page.getByLabel('Token').fill('not-a-token-of-this-server')
     await page.keyboard.press('Enter')
     await page.locator('#ask .bad').waitFor()

@@ -6,6 +6,8 @@ import type { CharacterChange } from '../../server/src/features/saves/admin-char
 import type { SavingGame } from '../../server/src/features/saves/saved-fields.ts'
 import type { OperatorAction } from '../../server/src/store/audit-log.ts'
 import { Database } from '../../server/src/store/database.ts'
+import { operatorsInMemory } from '../../server/src/store/memory-admin-operations.ts'
+import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import type { Operation, RowChange, Save, Store } from '../../server/src/store/store-api.ts'
 import { CHARACTER_VERBS } from '../../tickmesh/src/cli/account-character-commands.ts'
 import { knights, NEW, RICH, store, stored, storedRow } from './knights.ts'
@@ -19,10 +21,11 @@ function operatorLab(rules = declared, database = withAnn(NEW), game = knights()
   const rig = knightsLab(rules, database, game)
   const { scheduler } = rig.lab
   const line: { losesAnswerOf?: Operation } = {}
+  const auditStore = new MemoryStore(() => scheduler.now(), operatorsInMemory)
   const far: Store = {
     ask: (name, given, done) =>
       void scheduler.at(scheduler.now() + 3, () =>
-        database.ask(name, given, name === line.losesAnswerOf ? () => {} : done),
+        (name === 'record' ? auditStore : database).ask(name, given, name === line.losesAnswerOf ? () => {} : done),
       ),
   }
   const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
@@ -37,6 +40,11 @@ function operatorLab(rules = declared, database = withAnn(NEW), game = knights()
         async add(done, kept) {
           record.push(done)
           audited.push(kept?.detail)
+          auditStore.ask(
+            'addRecord',
+            { ...done, account: 'ann', detail: kept?.detail ?? '', id: String(audited.length) },
+            () => {},
+          )
         },
       },
     },
@@ -99,6 +107,19 @@ describe('a change of a character', () => {
     await change([{ path: 'title', from: 'Sir' }])
     expect(saved()).not.toHaveProperty('title')
     expect((await done(edits.history('ann'))).saves.filter(({ cause }) => cause === 'edit')).toHaveLength(2)
+  })
+
+  it('stays in the history as the operator made it, whatever the player does next', async () => {
+    const { join, change, done, edits, room } = operatorLab()
+    const ann = await join('ann')
+    await change([{ path: 'gold', add: 50 }])
+    ann.knight().gold -= 28
+    await done(room().save())
+    await change([{ path: 'gold', add: 5 }])
+    expect((await done(edits.history('ann'))).saves.flatMap(({ edit }) => edit ?? [])).toEqual([
+      { by: 'olga', changes: 'gold: from 32 to 37' },
+      { by: 'olga', changes: 'gold: from 10 to 60' },
+    ])
   })
 
   it('waits for a copy by hand to be written back, and its player plays on', async () => {
@@ -402,7 +423,9 @@ describe('going back to an earlier save', () => {
     const run = (verb: keyof typeof CHARACTER_VERBS, second: string, flags = {}) =>
       done(CHARACTER_VERBS[verb].run({ accounts: edits as never, id: 'ann', second, flags }))
     expect(await run('change', 'name', { from: '', to: 'Ann' })).toBe('Saved.\n  name: from "" to "Ann"')
-    expect(await run('history', '')).toMatch(/"name":"Ann".*\nSave 1, until .* \(edit\)\. Then:\n {2}name: from/)
+    expect(await run('history', '')).toMatch(
+      /"name":"Ann".*\nSave 1, until .* \(edit\)\. olga changed name: from "" to "Ann"\. Then:\n {2}name: from/,
+    )
     expect([await run('go-back', '1'), saved().name]).toEqual([expect.stringMatching(/doubled.*--yes/s), 'Ann'])
     await run('go-back', '1', { yes: true })
     expect(saved()).toEqual(NEW)

@@ -72,6 +72,14 @@ export function operatorSuite(store: () => Store): void {
     expect(await accounts.get('rover')).toMatchObject({ names: ['Rover'], rooms: [] })
   })
 
+  it('the room that holds a character learns that its account is being erased', async () => {
+    const { run, take } = await room()
+    await take('doomed')
+    expect(await ask('deleteAccount', { account: 'doomed' })).toBe('busy')
+    expect((await ask('renew', { runs: [run] })).wanted).toMatchObject([{ isErased: true }])
+    await ask('endRun', { run, save: '' })
+  })
+
   it('no save, match or season brings a removed entry back, but an operator does', async () => {
     await play('rogue', 'Rogue', { loot: 9 })
     await rate('arena', 'Smurf')

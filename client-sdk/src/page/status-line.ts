@@ -85,6 +85,8 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
   /** The operators' notice, and until when it holds. */
   #notice = ''
   #noticeEndMs = 0
+  /** The lines of the notices that the player has closed. The server repeats them, as after a reconnect. */
+  #dismissed: string[] = []
   #leaveRoom: Unsubscribe = () => {}
   #countdown: ReturnType<typeof setInterval> | undefined
 
@@ -178,10 +180,17 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
   #rest(): void {
     const { state } = this.reloads
     const leftMs = this.#noticeEndMs - Date.now()
-    const notice = leftMs > 0 ? this.#notice : ''
+    const lines = this.#notice.split('\n')
+    const notice = leftMs > 0 ? lines.filter((line) => !this.#dismissed.includes(line)).join('\n') : ''
     if (state === 'asking' || state === 'reloading') this.#offerReload(notice && `${notice} `)
-    else this.#begin(notice)
+    else if (notice) this.#offer(notice, '×', () => this.#dismiss(lines), this.#texts.dismiss)
+    else this.hide()
     if (notice) this.#restIn(leftMs)
+  }
+
+  #dismiss(lines: string[]): void {
+    this.#dismissed = lines
+    this.#rest()
   }
 
   #restIn(ms: number): void {
@@ -192,8 +201,9 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     this.#offer(before + this.#newVersion, this.#texts.reload, this.reloads.reload)
   }
 
-  #offer(text: string, label: string, act: () => void): void {
+  #offer(text: string, label: string, act: () => void, name = label): void {
     this.#begin(text)
+    this.#button.ariaLabel = name
     this.#button.textContent = label
     this.#button.onclick = act
     this.#button.hidden = false
@@ -204,6 +214,9 @@ class StatusLineOverlay<Joined extends FollowedRoom> implements StatusLine<Joine
     if (notice.kind === 'stopping') return notice.newVersion ? undefined : this.#countDown(Math.ceil(notice.ms / 1000))
     if (notice.kind === 'resumed') return this.#rest()
     if (notice.kind === 'warning' && notice.ms !== undefined) {
+      // A text that comes again after its end is a new notice.
+      const lines = Date.now() < this.#noticeEndMs + BRIEF_MS ? notice.message.split('\n') : []
+      this.#dismissed = this.#dismissed.filter((line) => lines.includes(line))
       this.#notice = notice.message
       this.#noticeEndMs = Date.now() + notice.ms
       return this.#playing()

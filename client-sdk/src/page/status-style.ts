@@ -20,6 +20,8 @@ export const STATUS_STYLE = `
   color: #fff;
   font: 600 16px/1.35 system-ui, sans-serif;
   text-shadow: none;
+  white-space: pre-line;
+  overflow-wrap: anywhere;
   translate: -50%;
   pointer-events: none;
 }

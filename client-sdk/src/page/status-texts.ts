@@ -1,6 +1,6 @@
 /** What a page tells its players about the connection, in English. A page can replace each text. */
 import type { NetErrorCode } from '@tickmesh/shared'
-import { ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
+import { ACCOUNT_ERASED, ROOM_OF_OTHER_VERSION } from '@tickmesh/shared/internal'
 
 /**
  * The status line's strings. You can also add one for any error code, such as `KICKED: 'Du bist raus.'`. Without
@@ -25,6 +25,8 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   readonly paused: string
   /** Replaces the string for `ROOM_FULL` during a deploy, if the room and the client have different versions. */
   readonly otherVersion?: string
+  /** Replaces the string for `REPLACED` if an operator has erased the player's account. */
+  readonly erased?: string
   /** The player is out of the room, for a cause that has no string of its own. */
   readonly disconnected?: string
   /** Stands before the message of a kick or ban. If you set `joinAgain` but not this, only the message is shown. */
@@ -32,6 +34,8 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
   /** Two button labels: `reload` loads the new version, and `joinAgain` rejoins. */
   readonly reload: string
   readonly joinAgain: string
+  /** What a screen reader calls the button × that hides an operator's notice. */
+  readonly dismiss?: string
 }
 
 export const WAKING = 'Joining … The server may be waking up.'
@@ -47,8 +51,10 @@ export const ENGLISH: StatusTexts = {
   stopping: (seconds) => `The server restarts in ${seconds} s.`,
   paused: 'The match is paused for a moment.',
   otherVersion: 'This room plays another version of the game.',
+  erased: ACCOUNT_ERASED,
   reload: 'Reload',
   joinAgain: 'Play again',
+  dismiss: 'Close',
   ROOM_FULL: 'All places are taken.',
   TOO_MANY_CONNECTIONS: 'The server is busy.',
   SCHEMA_MISMATCH: 'There is a new version of this game.',
@@ -59,6 +65,7 @@ export const ENGLISH: StatusTexts = {
 
 /** What players read for an error, or undefined if there is no text for it. `message` is what the server says. */
 export function problemText(texts: StatusTexts, code: NetErrorCode, message: string): string | undefined {
+  if (code === 'REPLACED' && message.includes(ACCOUNT_ERASED)) return texts.erased
   return code === 'ROOM_FULL' && message.includes(ROOM_OF_OTHER_VERSION) ? texts.otherVersion : texts[code]
 }
 

@@ -5,7 +5,7 @@ import { hashOf } from './erasure-sql.ts'
 import { GUESTS, keepHoldsOf } from './guest-sql.ts'
 import { disownEffects } from './outbox-sql.ts'
 import { deleteBlameOf } from './row-blame-sql.ts'
-import { evictSilent, SILENCE } from './save-session-sql.ts'
+import { ERASING, evictSilent, SILENCE } from './save-session-sql.ts'
 import { type Transactions, typed } from './transaction.ts'
 
 const ACTIVE_BANS = `SELECT subject, until_ms - :now AS ms, reason FROM tickmesh_bans
@@ -123,7 +123,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       { as: 'locked', sql: `SELECT key ${OWN_ROWS} FOR UPDATE` },
       {
         as: 'held',
-        sql: `UPDATE tickmesh_saved SET wanted = 1, edit_ms = NULL
+        sql: `UPDATE tickmesh_saved SET wanted = 1, edit_ms = NULL, place = ${ERASING}
               WHERE account = :account AND COALESCE(run, '') <> '' RETURNING key`,
         endsIf: 'some',
       },

@@ -191,17 +191,20 @@ function readable<Saved extends { key: string; data: string }>({ key, data, ...r
 }
 
 export async function findAccounts(database: Requests, given: string): Promise<readonly FoundAccount[]> {
+  return (await searchAccounts(database, given, 8 * MAX_FOUND)).found.slice(0, MAX_FOUND)
+}
+
+/** Reads at most `limit` names of each table and spelling. `isCut` says that there may be more. */
+export async function searchAccounts(database: Requests, given: string, limit: number) {
   const text = checked(given, 'text to find')
   // The databases know the capitals of A to Z only. Other names are found in their usual spellings.
   const lower = text.toLowerCase()
   const spellings = [text.toUpperCase(), lower, lower.replace(/^./u, (first) => first.toUpperCase()), text]
   const distinct = [...new Map(spellings.map((one) => [folded(one), one])).values()]
-  const answers = await Promise.all(
-    distinct.map((one) => database.request('findAccounts', { text: one, limit: 8 * MAX_FOUND })),
-  )
+  const answers = await Promise.all(distinct.map((one) => database.request('findAccounts', { text: one, limit })))
   const orderOf = ({ by, name }: FoundAccount) => `${by} ${name.toLowerCase()}`
   const found = new Map<string, FoundAccount>()
   for (const one of answers.flat().sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : Number(orderOf(a) > orderOf(b)))))
     if (!found.has(one.account)) found.set(one.account, one)
-  return [...found.values()].slice(0, MAX_FOUND)
+  return { found: [...found.values()], isCut: answers.some((hits) => hits.length >= limit) }
 }

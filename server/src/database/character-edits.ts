@@ -6,14 +6,15 @@ import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { checkOptions, describeField, type NamedField } from '@tickmesh/shared/internal'
 import { type CharacterChange, changeText, differences } from '../features/saves/admin-character-edits.ts'
-import { characterKey, nameOf } from '../features/saves/character-data.ts'
+import { characterKey, FIT_REMEDY, nameOf } from '../features/saves/character-data.ts'
 import { CharacterValidator, type Edited } from '../features/saves/character-validator.ts'
 import { addDelivery } from '../features/saves/deliver.ts'
 import { editRowId, outcomeOf, packEdit } from '../features/saves/pending-edit.ts'
+import type { AuditLogEntry } from '../store/admin-api.ts'
 import type { AuditLog } from '../store/audit-log.ts'
 import { EDIT } from '../store/delivery-api.ts'
 import type { History } from '../store/store-api.ts'
-import { type AccountContext, checked } from './account-context.ts'
+import { type AccountContext, checked, readAuditLog } from './account-context.ts'
 import { rewriteRows } from './admin-save-edits.ts'
 import { awaitEdit, editStatus } from './await-edit.ts'
 
@@ -32,6 +33,11 @@ export interface CharacterHistory {
     readonly cause: string
     /** What has changed from it to the next newer one. */
     readonly differences: readonly CharacterChange[]
+    /**
+     * Who made the edit that has replaced it, and what that changed, as the audit log has it. `differences` also has
+     * what the player did afterwards.
+     */
+    readonly edit?: { readonly by: string; readonly changes: string }
   }[]
 }
 
@@ -99,11 +105,12 @@ export function characterEdits(context: Parts, by: string): CharacterEdits {
       const { kind, read } = await find(parts, account, options.character)
       const { now, states } = await read()
       const [present, saves] = [kind.read(now), [] as CharacterHistory['saves'][number][]]
+      const entries = states.some(({ edit }) => edit !== '') ? await readAuditLog(parts.database, { account }) : []
       let newer = present.data
       for (const state of states.toReversed()) {
         const { serial, atMs, cause } = state
         const { data } = kind.read(state)
-        saves.push({ serial, atMs, cause, differences: differences(data, newer) })
+        saves.push({ serial, atMs, cause, differences: differences(data, newer), ...editIn(entries, state.edit) })
         newer = data
         if (state.data.length > LONG_TEXT) await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs(), resolve))
       }
@@ -111,13 +118,31 @@ export function characterEdits(context: Parts, by: string): CharacterEdits {
     },
     async change(account, changes, options = {}) {
       checkOptions('accounts.change', options)
-      return change(parts, account, changes, options)
+      return change(parts, account, changes, options).catch(forOperator)
     },
     async goBack(account, serial, options = {}) {
       checkOptions('accounts.goBack', options)
       return goBack(parts, account, serial, options)
     },
   }
+}
+
+/** Reads what `note` has written for the edit with this id. */
+function editIn(entries: readonly AuditLogEntry[], id: string) {
+  const mark = `id ${id}: `
+  const entry = entries.find(({ action, detail }) => ['change', 'goBack'].includes(action) && detail.includes(mark))
+  const changes = entry?.detail.split(mark)[1]?.split('; ').slice(1).join('; ')
+  return entry && changes !== undefined ? { edit: { by: entry.by, changes } } : undefined
+}
+
+/** The game's refusal of a value advises its developer. */
+function forOperator(error: unknown): never {
+  if (!(error instanceof NetError && error.text.includes(FIT_REMEDY))) throw error
+  throw new NetError(
+    error.code,
+    error.text.replace(FIT_REMEDY, '').trim(),
+    'Nothing has changed. Give a value that fits.',
+  )
 }
 
 async function find({ database, games }: Parts, account: string, name: string | undefined) {

@@ -64,6 +64,8 @@ export const PLACEHOLDER = `'placeholder'`
 export const IS_PLACEHOLDER = `(COALESCE(source, '') = ${PLACEHOLDER} AND mu IS NULL)`
 const BASE = 'COALESCE((past.score + past.base) * seasons.counts_gain, 0)'
 const RUNS = '(SELECT value FROM jsonb_array_elements_text(:runs))'
+/** The `place` of a held row whose account is being erased. The next `take` overwrites it. */
+export const ERASING = `'erasing'`
 const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = :key)'
 const AWAITS_EDIT = `COALESCE(abs(:now - saved.edit_ms) < ${EDIT_WAIT_MS}, false)`
 /** A world's home region is a row of `tickmesh_meta`, because earlier releases refuse to back up a column that they do not know. */
@@ -355,7 +357,8 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       `UPDATE tickmesh_runs SET seen_ms = :now WHERE id IN ${RUNS}`,
       {
         as: 'wanted',
-        sql: `SELECT run, key, hold, edit_ms FROM tickmesh_saved WHERE run IN ${RUNS} AND run IS NOT NULL AND wanted = 1`,
+        sql: `SELECT run, key, hold, edit_ms, CASE WHEN place = ${ERASING} THEN 1 END AS erased
+              FROM tickmesh_saved WHERE run IN ${RUNS} AND run IS NOT NULL AND wanted = 1`,
       },
       {
         as: 'rows',
@@ -367,8 +370,12 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       const ids = new Set(alive.map(({ id }) => id))
       return {
         missing: runs.filter((run) => !ids.has(run)),
-        wanted: typed<Wanted & { edit_ms?: number | null }>(wanted).map(({ edit_ms = null, ...row }) =>
-          edit_ms === null ? row : { ...row, isEdit: true },
+        wanted: typed<Wanted & { edit_ms?: number | null; erased?: 1 | null }>(wanted).map(
+          ({ edit_ms = null, erased, ...row }) => ({
+            ...row,
+            ...(edit_ms !== null && { isEdit: true }),
+            ...(erased === 1 && { isErased: true }),
+          }),
         ),
         ...(held.length > 0 && { othersHold: true }),
         ...(rows.length > 0 && { rows: typed<Wanted>(rows) }),

@@ -325,9 +325,7 @@ export class RoomRunner {
     if (room.match.game === this.parts.games.first.game) this.parts.forRules.set(room.id, room.forRules)
     if (this.places.get(room)?.isRewound !== true) this.parts.totals.rooms++
     if (this.state === 'outdated') room.notifier.versionEnds(this.stopsAtMs)
-    const { message, untilMs } = this.parts.announcement
-    const leftMs = untilMs - room.time.nowMs()
-    if (leftMs > 0 && room.notifier.announcement.now === undefined) room.notifier.announcement.set(message, leftMs)
+    room.notifier.announcement.start(this.parts.announcement)
     return room
   }
 
@@ -457,6 +455,7 @@ export class RoomRunner {
   private unregister(room: ServerRoom): void {
     addRoom(this.parts.totals.play, room.seats, room.stats)
     this.recovery?.forget(room)
+    room.notifier.announcement.stop()
     this.rooms.delete(room.id)
     this.loop.headroom.memory?.closed(room.id)
     this.parts.forRules.delete(room.id)

@@ -38,6 +38,8 @@ interface Row {
   isWanted: boolean
   /** When an operator has last asked for the row in vain. */
   editMs?: number | undefined
+  /** Its account is being erased. */
+  isErased?: boolean
   hold: number
   version: number
   data: string | null
@@ -151,6 +153,7 @@ export class MemoryStore implements Store {
       if (row.run !== run) row.hold = ++this.#serial
       row.run = run
       row.isWanted = false
+      row.isErased = false
       row.name = name ?? row.name
       row.room = room
       row.home = region ?? row.home
@@ -209,9 +212,9 @@ export class MemoryStore implements Store {
     },
     renew: ({ runs, listsRows }) => {
       for (const [run, state] of this.#runs) if (runs.includes(run)) state.seenMs = this.#nowMs()
-      const wanted = [...this.#rows].flatMap(([key, { run, hold, isWanted, editMs }]) =>
+      const wanted = [...this.#rows].flatMap(([key, { run, hold, isWanted, editMs, isErased }]) =>
         isWanted && run !== undefined && runs.includes(run)
-          ? [{ run, key, hold, ...(editMs !== undefined && { isEdit: true }) }]
+          ? [{ run, key, hold, ...(editMs !== undefined && { isEdit: true }), ...(isErased && { isErased }) }]
           : [],
       )
       const rows = [...(listsRows ? this.#rows : [])].flatMap(([key, { run = '', hold }]) =>
@@ -336,7 +339,7 @@ export class MemoryStore implements Store {
     }),
     deleteAccount: ({ account, ...silence }) => {
       const rows = this.#rowsOf(account)
-      for (const [, row] of rows) row.editMs = undefined
+      for (const [, row] of rows) Object.assign(row, { editMs: undefined, isErased: true })
       if (rows.map(([, row]) => this.#claim(row, silence)).includes(false)) return 'busy'
       for (const [key] of rows) this.#rows.delete(key)
       for (const [key] of rows) this.#outbox.disown(key)

@@ -147,8 +147,8 @@ export const EDIT_WAIT_MS = 2_000
 /** A save session that was not renewed for this long loses its rows, if another room wants one of them. */
 export const SILENT_MS = 15_000
 
-/** `isEdit`: only an operator wants the row. */
-export type Wanted = Hold & { readonly run: string; readonly isEdit?: boolean }
+/** `isEdit`: only an operator wants the row. `isErased`: its account is being erased. */
+export type Wanted = Hold & { readonly run: string; readonly isEdit?: boolean; readonly isErased?: boolean }
 
 export interface Renewed {
   readonly missing: readonly string[]

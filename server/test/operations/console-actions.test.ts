@@ -7,7 +7,11 @@ import type { Actions, Args, ConsoleParts } from '../../src/operations/dashboard
 import { AdminActionRunner } from '../../src/operations/dashboard/admin-action-runner.ts'
 import { ConsoleTokens } from '../../src/operations/dashboard/console-tokens.ts'
 import { LastMinuteCounters } from '../../src/operations/dashboard/last-minute-counters.ts'
+import { OPERATOR_ACTIONS } from '../../src/operations/dashboard/operator-actions.ts'
 import { OVERVIEW_ACTIONS } from '../../src/operations/dashboard/overview-actions.ts'
+import { PLAYER_ACTIONS } from '../../src/operations/dashboard/player-actions.ts'
+import { SEARCH_ACTIONS } from '../../src/operations/dashboard/search-actions.ts'
+import { accountOf } from '../../src/store/account.ts'
 import { TestServer } from '../raw-client.ts'
 import { walkerRules, walkers } from '../test-game.ts'
 
@@ -18,6 +22,9 @@ const tokens = new ConsoleTokens({
 })
 const ACTIONS: Actions = {
   ...OVERVIEW_ACTIONS,
+  ...OPERATOR_ACTIONS,
+  ...PLAYER_ACTIONS,
+  ...SEARCH_ACTIONS,
   poke: { needs: 'change', at: 'room', run: (_, { room, who }) => `${who} in ${room.id}` },
   kick: { needs: 'change', at: 'room', run: () => ({ account: 'eve' }) },
   shout: { needs: 'change', at: 'all', run: () => {} },
@@ -40,6 +47,7 @@ function twoShards() {
       log: server.lines.push.bind(server.lines),
       health: () => health,
       record: { add },
+      bans: { ban: async (subject: string) => void recorded.push(`banned ${subject}`) },
     }
     const ask = async (_: unknown, line: string): Promise<string> => {
       if (cluster.isCut) throw new NetError('NOT_READY', 'b is silent.')
@@ -122,6 +130,38 @@ it.each([
   const { run, b } = twoShards()
   const { lateInputs, corrections, errors } = Object.assign(b.health, health)
   expect(await run('overview')).toMatchObject({ verdict, lateInputs, corrections, errors })
+})
+
+it('a player of another shard is found by name, and only a known id, an address or a forced id is banned', async () => {
+  const { run, b, cluster, recorded } = twoShards()
+  b.server.connect().hello({ room: 'room-b', options: { name: 'Eve' } })
+  b.server.run(100)
+  const account = accountOf(b.server.host.runner.roomNamed('room-b')?.seats.players.at(-1)?.who.identity)
+  const eve = { account, name: 'Eve', isNameUnverified: true }
+  expect(await run('account.find', { text: 'eVe' })).toMatchObject({
+    found: [{ ...eve, rooms: ['room-b'] }],
+    only: eve,
+  })
+  expect(await run('account.names', { accounts: [account, 'id-8'] })).toEqual(['Eve (unverified)', ''])
+  await expect(run('ban', { subject: 'Eve' })).rejects.toThrow('no one was banned')
+  for (const args of [{ subject: account }, { subject: '203.0.113.7' }, { subject: 'id-8', force: true }])
+    await run('ban', args)
+  expect(recorded).toEqual([`banned ${account}`, 'banned 203.0.113.7', 'banned id-8'])
+  cluster.isCut = true
+  expect(await run('account.find', { text: 'Eve' })).toMatchObject({ count: 0, missing: [{ shard: 'b' }] })
+  await expect(run('ban', { subject: account })).rejects.toThrow('b is silent.')
+})
+
+it('the first page lists the notice to all once, and those to the rooms of all shards', async () => {
+  const { run } = twoShards()
+  await run('notice.all', { text: 'Soon', minutes: 30 })
+  await run('room.notice', { room: 'room-b', text: 'Here' })
+  expect(await run('overview')).toMatchObject({
+    notices: [
+      { room: null, message: 'Soon' },
+      { room: 'room-b', message: 'Here' },
+    ],
+  })
 })
 
 it('troubles count for a minute', () => {

@@ -147,7 +147,7 @@ describe('the dashboard', () => {
     await page.locator('#ask').waitFor()
     await page.locator('#token').fill('not the right token')
     await page.locator('#ask button').click()
-    await page.locator('#ask .bad').getByText('token is missing or wrong.').waitFor()
+    await page.locator('#ask .bad').getByText('token is wrong.').waitFor()
     expect(await page.locator('#all').isVisible()).toBe(false)
     await page.locator('#token').fill(TOKEN)
     await page.locator('#ask button').click()

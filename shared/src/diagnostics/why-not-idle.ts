@@ -1,5 +1,5 @@
 /** Explains why a room is not idle, for `tickmesh check` and the console. */
-import { HEADER_TICK } from '../game/compiled-game.ts'
+import { HEADER_COUNTS } from '../game/compiled-game.ts'
 import type { SnapshotSource } from '../sim/lag-compensation/rewound-world.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { describeDifference } from './sync-test.ts'
@@ -22,7 +22,9 @@ export function whyNotIdle(
   { history, sim, tick }: { readonly history: SnapshotSource; readonly sim: Simulation; readonly tick: number },
 ): { readonly because: string; readonly remedy: string } {
   const [before, now] = [history.find(tick - 1), history.find(tick)]
-  const change = before && now && describeDifference(sim.game, before, now, sim.world.blocks, HEADER_TICK + 1)
+  // The header has only the engine's own counters, and raw values mean nothing to an author.
+  const difference = before && now && describeDifference(sim.game, before, now, sim.world.blocks, HEADER_COUNTS)
+  const change = difference?.replace(/: -?\d+ and -?\d+ \(raw\)$/, '')
   const more = reason.endsWith(CHANGES) ? '' : `, and ${CHANGES}`
   return {
     because: change === undefined ? reason : `${reason}${more}: ${change}`,

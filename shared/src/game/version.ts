@@ -33,3 +33,6 @@ export const SERVER_UPDATING = 'The server is updating.'
  * replace its level, and with that code it stores its session for the next page. Development clients compare the message.
  */
 export const NEW_LEVEL = 'the room has a new level. Your seat is kept. Reload the page.'
+
+/** The message of a `REPLACED` whose player has not joined elsewhere: an operator has erased its account. */
+export const ACCOUNT_ERASED = 'Your account was deleted.'

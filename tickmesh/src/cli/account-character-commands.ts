@@ -37,8 +37,8 @@ export const CHARACTER_VERBS = {
     flags: ['character'],
     async run({ accounts, id, flags: { character } }: Task) {
       const { data, problem, saves } = await accounts.history(id, { character })
-      const lines = saves.flatMap(({ serial, atMs, cause, differences }) => [
-        `Save ${serial}, until ${new Date(atMs).toISOString()} (${cause}). Then:`,
+      const lines = saves.flatMap(({ serial, atMs, cause, differences, edit }) => [
+        `Save ${serial}, until ${new Date(atMs).toISOString()} (${cause}).${edit ? ` ${edit.by} changed ${edit.changes}.` : ''} Then:`,
         ...differences.map(lineOf),
       ])
       return [JSON.stringify(data), ...(problem ? [`The game cannot load it: ${problem}.`] : []), ...lines].join('\n')

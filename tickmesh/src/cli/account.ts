@@ -9,6 +9,8 @@ import { printable } from './escape-control-characters.ts'
 import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 
 const FLAGS = { ...DATABASE_FLAGS, ...CHARACTER_FLAGS, hours: TEXT, reason: TEXT, skip: TEXT, gain: FLAG } as const
+/** As many as `accounts.find` returns. */
+const MAX_FOUND = 50
 const HOUR_MS = 3_600_000
 
 interface Task {
@@ -29,7 +31,14 @@ interface Verb {
 }
 
 const VERBS: Readonly<Record<string, Verb>> = {
-  find: { takes: 'TEXT', run: async ({ accounts, id }) => lines(await accounts.find(id), 'No account was found.') },
+  find: {
+    takes: 'TEXT',
+    async run({ accounts, id }) {
+      const found = await accounts.find(id)
+      if (found.length === MAX_FOUND) console.warn(`These are only the first ${MAX_FOUND}. The console lists more.`)
+      return lines(found, 'No account was found.')
+    },
+  },
   show: { takes: 'ID', run: async ({ accounts, id }) => JSON.stringify(known(await accounts.get(id)), null, 2) },
   export: { takes: 'ID', run: async ({ accounts, id }) => JSON.stringify(known(await accounts.export(id)), null, 2) },
   ...CHARACTER_VERBS,

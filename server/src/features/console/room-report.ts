@@ -35,12 +35,14 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
     tickRate,
     tick: stats.tick,
     state: lifecycle.isHeld ? 'held' : time.state === 'running' && stats.isResting ? 'resting' : time.state,
-    notice: room.notifier.announcement.now,
+    notices: room.notifier.announcement.running,
     awake:
       stats.isResting || lifecycle.isHeld || time.state === 'paused' || awakeBecause === ''
         ? undefined
         : whyNotIdle(awakeBecause, match),
     stats,
+    /** `stats.players` includes them. */
+    bots: seats.players.filter(({ seated, forRules }) => seated && forRules.isBot).length,
     /** Differs between two rooms of one name, which may have different levels. */
     levelKey: match.sim.world.level === undefined ? 0 : match.seeds.publicSeed,
     attributes: match.attributes.now,
@@ -69,18 +71,24 @@ function nameIn(holder: unknown): string | undefined {
   return isRecord(holder) && typeof holder.name === 'string' && holder.name !== '' ? holder.name : undefined
 }
 
-function playerReport({ saves }: ServerRoom, player: ServerPlayer) {
-  const { seat, id, who, attributes, connection, snapshots, forRules, away } = player
+export function playerNameOf({ saves }: ServerRoom, { who, attributes, forRules }: ServerPlayer) {
   // Operators search for the name under which a character is saved.
-  const saved = saves?.characters?.slotOf(player.forRules)?.data.content.boards?.name
+  const saved = saves?.characters?.slotOf(forRules)?.data.content.boards?.name
   const assigned = saved || nameIn(attributes.now) || nameIn(who.identity)
+  return {
+    name: (assigned ?? nameIn(who.options))?.slice(0, SHORT),
+    /** Only the client vouches for the name, so it may be another player's. */
+    isNameUnverified: assigned === undefined && !forRules.isBot,
+  }
+}
+
+function playerReport(room: ServerRoom, player: ServerPlayer) {
+  const { seat, id, who, attributes, connection, snapshots, forRules, away } = player
   const { ordered } = connection.link
   return {
     seat,
     id,
-    name: (assigned ?? nameIn(who.options))?.slice(0, SHORT),
-    /** Only the client vouches for the name, so it may be another player's. */
-    isNameUnverified: assigned === undefined && !forRules.isBot,
+    ...playerNameOf(room, player),
     account: accountOf(who.identity),
     isBot: forRules.isBot,
     team: forRules.team,

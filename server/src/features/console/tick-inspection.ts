@@ -94,6 +94,7 @@ export function inspectTick(world: Source, query: InspectionQuery = {}) {
       isCut: drawings.get(type)?.isCut === true,
     })),
     grids: grids.flatMap((type) => gridPicture(world, type, query, MAX_CELLS / grids.length) ?? []),
+    omittedGrids: game.entities.length - tables.length - grids.length,
     table: listed && pageFrom(listed, (id) => id >= (query.from ?? 0)),
     picked: holder && pageFrom(holder, (id) => id === query.entity),
   }

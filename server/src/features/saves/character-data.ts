@@ -12,6 +12,9 @@ import { misfitOf, storedValueOf } from './check-field-value.ts'
 import { MAX_BYTES, type SavedField } from './saved-fields.ts'
 import { REMOVED, readStored, storedText } from './stored-character.ts'
 
+export const FIT_REMEDY =
+  'Check first that the value fits, or let the field hold it. Data that is already stored needs a migration.'
+
 export type Definition = CharacterDefinition<object>
 export type Values = Readonly<Record<string, unknown>>
 
@@ -178,9 +181,7 @@ function fitted(fields: readonly SavedField[], data: Values, stored: Values): Va
   const values = fields.map(({ type, name, field }) => {
     const misfit = misfitOf(field, name, data[name], !equalPlain(data[name], stored[name]))
     if (misfit === undefined) return [name, storedValueOf(field, data[name])]
-    const remedy =
-      'Check first that the value fits, or let the field hold it. Data that is already stored needs a migration.'
-    throw new NetError('OUT_OF_RANGE', `the saved field ${type.name}.${name} ${misfit.problem}.`, remedy)
+    throw new NetError('OUT_OF_RANGE', `the saved field ${type.name}.${name} ${misfit.problem}.`, FIT_REMEDY)
   })
   return { ...data, ...Object.fromEntries(values) }
 }

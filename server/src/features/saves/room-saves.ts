@@ -1,6 +1,7 @@
 /** Connects a room with its save session, its characters and its persistent world. Only rooms of a game that saves have this part. */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
+import { ACCOUNT_ERASED } from '@tickmesh/shared/internal'
 import { withError } from '../../log/log-line.ts'
 import type { RoomFeature, SavesService } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
@@ -64,7 +65,7 @@ const GONE: CloseReason = {
   message: 'Your character was used elsewhere while this server was away. Join again.',
 }
 
-const ERASED: CloseReason = { code: 'REPLACED', message: 'Your account was deleted.' }
+const ERASED: CloseReason = { code: 'REPLACED', message: ACCOUNT_ERASED }
 
 const PASSED_ON: CloseReason = { code: 'SERVER_STOPPING', message: 'This world moves to the next server. Join again.' }
 
@@ -136,7 +137,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
       leaverEffects: () => parts.effects.handoverOfLeavers(parts.commit.savedTick),
-      onWanted: (key, isEdit) => {
+      onWanted: (key, isEdit, isErased) => {
         if (key === this.#world?.key && claims?.yields === true) {
           log({
             level: 'info',
@@ -145,6 +146,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
           })
           return options.onEnd(PASSED_ON)
         }
+        if (isErased) return void this.characters?.replace(key, ERASED)
         // A player who leaves a ranked match may lose it, so the operator must wait.
         if (!isEdit || match.listing?.ranked === undefined) this.characters?.replace(key, isEdit ? EDITED : undefined)
       },

@@ -22,7 +22,7 @@ export interface SaveSessionRoom {
   /** Called when the room needs a tick, or a row has become free. */
   onNews(): void
   /** Called when another room, or an operator, wants a row that this one uses. */
-  onWanted(key: string, isEdit: boolean): void
+  onWanted(key: string, isEdit: boolean, isErased: boolean): void
   /** Called when a row is wanted that only the room's next ticks can free. */
   onWantedEarly?(): void
   /** Must remove the player of a row that the save session has lost. */

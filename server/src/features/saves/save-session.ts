@@ -228,7 +228,8 @@ export class SaveSession implements SaveStatus {
   wanted(hold: Omit<Wanted, 'run'>): void {
     const row = this.#rows.get(hold.key)
     if (row === undefined) this.add(hold)
-    else if (row.hold === hold.hold && !row.isLeft) this.room.onWanted(hold.key, hold.isEdit === true)
+    else if (row.hold === hold.hold && !row.isLeft)
+      this.room.onWanted(hold.key, hold.isEdit === true, hold.isErased === true)
   }
 
   /** Resolves when the database has all that was written so far. */

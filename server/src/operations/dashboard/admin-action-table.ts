@@ -7,10 +7,12 @@ import { OPERATOR_ACTIONS } from './operator-actions.ts'
 import { OVERVIEW_ACTIONS } from './overview-actions.ts'
 import { PLAYER_ACTIONS } from './player-actions.ts'
 import { REPLAY_ACTIONS } from './replay-actions.ts'
+import { SEARCH_ACTIONS } from './search-actions.ts'
 
 export const ACTIONS: Actions = {
   ...OVERVIEW_ACTIONS,
   ...PLAYER_ACTIONS,
+  ...SEARCH_ACTIONS,
   ...ROOM_VIEW_ACTIONS,
   ...DEV_ACTIONS,
   ...OPERATOR_ACTIONS,

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { HttpRoute } from '../../connections/http-route.ts'
 import { VERSION } from '../../platform/version.ts'
-import { answerPlainly } from '../protected-route.ts'
+import { answerPlainly, bearerOf } from '../protected-route.ts'
 import { type AdminActionRunner, argsOf, boundedJson } from './admin-action-runner.ts'
 import { type ConsoleAuth, refuseOtherSites } from './console-auth.ts'
 import type { DashboardState } from './dashboard-state.ts'
@@ -73,7 +73,7 @@ export function dashboardRoute(door: ConsoleAuth, source: ConsoleSource): HttpRo
   async function act(request: IncomingMessage, response: ServerResponse, name: string): Promise<void> {
     refuseOtherSites(request)
     const operator = await door.admit(request)
-    if (operator === undefined) throw stranger(door)
+    if (operator === undefined) throw stranger(door, request)
     const { hasCluster, hasDatabase } = source
     if (name === 'session')
       return sendJson(response, 200, {
@@ -90,7 +90,7 @@ export function dashboardRoute(door: ConsoleAuth, source: ConsoleSource): HttpRo
 
   async function sendState(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const isOperator = (await door.admit(request))?.rights.includes('read') === true
-    if (!isOperator && door.tables === undefined) throw stranger(door)
+    if (!isOperator && door.tables === undefined) throw stranger(door, request)
     if (!isOperator && door.tables?.refuses(request, response, REFUSALS)) return
     if (request.method !== 'GET') return answerPlainly(request, response, 405, '')
     const state = source.state()
@@ -125,11 +125,12 @@ export function dashboardRoute(door: ConsoleAuth, source: ConsoleSource): HttpRo
   }
 }
 
-function stranger({ hasOperators }: ConsoleAuth): NetError {
+function stranger({ hasOperators }: ConsoleAuth, request: IncomingMessage): NetError {
   const remedy = hasOperators
     ? 'Enter one of --console-read-tokens or --console-change-tokens.'
     : 'To see rooms and players, start the server with --console-change-tokens NAME:TOKEN.'
-  return new NetError('UNAUTHENTICATED', 'the token is missing or wrong.', remedy)
+  const problem = bearerOf(request) === undefined ? 'the console needs a token.' : 'the token is wrong.'
+  return new NetError('UNAUTHENTICATED', problem, remedy)
 }
 
 function sendJson(response: ServerResponse, status: number, body: unknown): void {

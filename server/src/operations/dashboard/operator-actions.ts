@@ -25,7 +25,7 @@ export const OPERATOR_ACTIONS: Actions = {
     run(args, { host: { runner, announcement } }) {
       const { message, ms } = noticeOf(args)
       Object.assign(announcement, { message, untilMs: runner.loop.nowMs() + ms })
-      for (const { notifier } of runner.rooms.values()) notifier.announcement.set(message, ms)
+      for (const { notifier } of runner.rooms.values()) notifier.announcement.set(message, ms, 'all')
       return { rooms: runner.rooms.size }
     },
   },
@@ -89,7 +89,8 @@ export function playerOf(room: ServerRoom, args: Args): ServerPlayer {
 function noticeOf(args: Args): { readonly message: string; readonly ms: number } {
   const { minutes = 1 } = args
   const message = textOf(args, 'text')
-  if (message === '') return { message, ms: 0 }
+  if (args.text === '') return { message, ms: 0 }
+  if (message === '') throw new NetError('BAD_ARGUMENT', 'the notice has no text.', 'Type one, or clear the notice.')
   if (typeof minutes === 'number' && minutes > 0 && minutes <= MAX_NOTICE_MINUTES)
     return { message, ms: Math.ceil(minutes * 60_000) }
   const problem = `a notice cannot hold for ${JSON.stringify(minutes)} minutes.`

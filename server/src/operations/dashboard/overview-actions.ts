@@ -7,6 +7,7 @@ import type { ActionContext, Actions, Args, ShardAnswer } from './admin-action.t
 
 const MAX_ROOMS = 200
 const MAX_EVENTS = 20
+const MAX_NOTICES = 50
 /** Players feel it if more than this share of their inputs is late. */
 const LATE_SHARE = 0.05
 /** As in the alert. */
@@ -51,7 +52,23 @@ function figuresHere({ host, database, health }: ActionContext) {
     host.runner.loop.headroom.shortage('room') === 'memory' && 'The server has no memory for more rooms.',
   ].filter((fault) => fault !== false)
   const counts = { players, bots: seated - players, away, spectators, rooms, held, failing, inputs, ...troubles }
-  return { counts, faults, events, hasDatabase: database !== undefined, isDatabaseAway: problem !== undefined }
+  const notices = noticesHere(host)
+  return { counts, faults, events, notices, hasDatabase: database !== undefined, isDatabaseAway: problem !== undefined }
+}
+
+/** A room may have brought a notice to all from a shard that has gone. */
+function noticesHere({ announcement: { message, untilMs }, runner }: RoomHost) {
+  const ms = untilMs - runner.loop.nowMs()
+  const ofRooms = [...runner.rooms.values()].flatMap(({ id, notifier }) =>
+    notifier.announcement.running.map(({ to, ...notice }) => ({ ...notice, room: to === 'room' ? id : null })),
+  )
+  return distinct([...(message !== '' && ms > 0 ? [{ message, ms, room: null }] : []), ...ofRooms])
+}
+
+/** Notices to all, whose `room` is null, come first. */
+function distinct(notices: readonly { message: string; ms: number; room: string | null }[]) {
+  const byText = new Map(notices.map((notice) => [JSON.stringify([notice.room, notice.message]), notice]))
+  return [...byText.values()].sort((a, b) => (a.room ?? '').localeCompare(b.room ?? ''))
 }
 
 export function overviewOf(answers: readonly ShardAnswer<Figures>[], outbox?: OutboxTotals) {
@@ -68,6 +85,8 @@ export function overviewOf(answers: readonly ShardAnswer<Figures>[], outbox?: Ou
       'Effects are stuck in the outbox. See the tab Effects.',
     errors > 0 && `The log has ${errors === 1 ? 'an error' : `${errors} errors`} in the last minute.`,
   ].filter((doubt) => doubt !== false)
+  // Shards of 0.8.0 report no notices.
+  const notices = distinct(all.flatMap(({ notices = [] }) => notices))
   const hasDatabase = all.some((one) => one.hasDatabase)
   return {
     verdict: faults.length > 0 ? ('bad' as const) : doubts.length > 0 ? ('warn' as const) : ('fine' as const),
@@ -91,6 +110,8 @@ export function overviewOf(answers: readonly ShardAnswer<Figures>[], outbox?: Ou
       const { players = 0, rooms = 0 } = result?.counts ?? {}
       return { shard, players, rooms, error }
     }),
+    notices: notices.slice(0, MAX_NOTICES),
+    noticeCount: notices.length,
     events: all
       .flatMap(({ shard, events }) => events.map((event) => ({ ...event, shard })))
       .sort((a, b) => b.atMs - a.atMs)

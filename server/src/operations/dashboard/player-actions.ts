@@ -3,14 +3,18 @@
  * database.
  */
 import { NetError } from '@tickmesh/shared'
+import { parseAddress } from '../../connections/ip-range-set.ts'
 import { checked, readAuditLog, readBans } from '../../database/account-context.ts'
-import type { Accounts } from '../../database/accounts.ts'
+import { type Accounts, searchAccounts } from '../../database/accounts.ts'
 import type { CharacterChange } from '../../features/saves/admin-character-edits.ts'
 import { roomsOfAccount } from '../../host/list-rooms.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'
-import type { Action, Actions, Args, ShardAnswer } from './admin-action.ts'
+import type { Action, ActionContext, Actions, Args, ShardAnswer } from './admin-action.ts'
+import { MAX_MATCHES, skipOf } from './search-actions.ts'
 
-const SHOWN_BANS = 200
+export type BanPage = Awaited<ReturnType<typeof banPage>>
+
+const PAGE_BANS = 100
 
 function reading(run: (accounts: Accounts, args: Args) => unknown): Action {
   return { needs: 'read', run: (args, { accounts }) => accounts && run(accounts, args) }
@@ -45,8 +49,47 @@ function editOptions({ character, id, force, strict, dryRun }: Args) {
   }
 }
 
+function hasData({ characters, scores, logins, names = [], lastSeenMs }: Awaited<ReturnType<Accounts['get']>>) {
+  return characters.length + scores.length + logins.length + names.length > 0 || lastSeenMs !== undefined
+}
+
+/** A ban takes any string, so a name or a typo would ban no one. */
+async function refuseUnknown(subject: string, { accounts, record: { database }, call }: ActionContext): Promise<void> {
+  if (parseAddress(subject.replace(/\/64$/, '')) !== undefined) return
+  const data = await accounts?.get(subject)
+  if (data && (hasData(data) || data.ban)) return
+  const answers = (await call('account.rooms', { account: subject })) as ShardAnswer<string[]>[]
+  if (answers.some(({ result = [] }) => result.length > 0)) return
+  // A game may save nothing about a player whom an operator has just kicked.
+  const entries = database ? await readAuditLog(database, { account: subject }) : []
+  if (entries.some(({ action }) => action === 'room.kick')) return
+  const problem = `no one was banned, because no known account has the id "${subject}".`
+  const silent = answers.flatMap(({ error }) => error ?? [])
+  throw new NetError('BAD_ARGUMENT', problem, [...silent, 'Find the player first, or force the ban.'].join(' '))
+}
+
+async function banPage(args: Args, { accounts, record: { database }, lobby }: ActionContext) {
+  const [search, skip] = [String(args.search ?? '').trim(), skipOf(args)]
+  const stored = database ? await readBans(database) : []
+  const storedSubjects = new Set(stored.map(({ subject }) => subject))
+  const ofLobby = [...(lobby()?.unstoredBans() ?? [])]
+    .filter((subject) => !storedSubjects.has(subject))
+    .map((subject) => ({ subject, ms: null, reason: '', isOfLobby: true }))
+  const byName = search !== '' && accounts && database ? await searchAccounts(database, search, MAX_MATCHES) : undefined
+  const named = new Set(byName?.found.map(({ account }) => account))
+  const found = [...stored, ...ofLobby].filter(
+    ({ subject, reason }) => named.has(subject) || `${subject} ${reason}`.toLowerCase().includes(search.toLowerCase()),
+  )
+  return {
+    hasDatabase: database !== undefined,
+    count: found.length,
+    pageSize: PAGE_BANS,
+    isCut: byName?.isCut === true,
+    bans: found.slice(skip, skip + PAGE_BANS),
+  }
+}
+
 export const PLAYER_ACTIONS: Actions = {
-  'account.find': reading((accounts, { text }) => accounts.find(checked(text, 'text to find'))),
   'account.get': {
     needs: 'read',
     async run({ account }, { accounts, call }) {
@@ -64,7 +107,11 @@ export const PLAYER_ACTIONS: Actions = {
     run: ({ account }, { host }) => roomsOfAccount(host.runner, checked(account)),
   },
   'account.export': recorded((accounts, { account }) => accounts.export(checked(account))),
-  'account.delete': recorded((accounts, { account }) => accounts.delete(checked(account))),
+  'account.delete': recorded(async (accounts, { account }) => {
+    const hadData = hasData(await accounts.get(checked(account)))
+    await accounts.delete(checked(account))
+    return { hadData }
+  }),
   'character.history': reading((accounts, args) =>
     accounts.history(checked(args.account), { character: checked(args.character, 'character') }),
   ),
@@ -74,32 +121,25 @@ export const PLAYER_ACTIONS: Actions = {
   'character.goBack': recorded((accounts, args) =>
     accounts.goBack(checked(args.account), Number(args.serial), editOptions(args)),
   ),
-  bans: {
-    needs: 'read',
-    async run({ search }, { record: { database }, lobby }) {
-      const ofLobby = [...(lobby()?.unstoredBans() ?? [])].map((subject) => ({
-        subject,
-        ms: null,
-        reason: '',
-        isOfLobby: true,
-      }))
-      const stored = database ? await readBans(database) : []
-      const all = [...stored, ...ofLobby.filter(({ subject }) => !stored.some((ban) => ban.subject === subject))]
-      const found = all.filter(({ subject, reason }) => `${subject} ${reason}`.includes(String(search ?? '')))
-      return { hasDatabase: database !== undefined, count: found.length, bans: found.slice(0, SHOWN_BANS) }
-    },
-  },
+  bans: { needs: 'read', run: banPage },
   // These two also work without a database, as `server.ban` does.
   ban: {
     needs: 'change',
     isRecorded: true,
-    run: ({ subject, ms, reason }, { bans, who }) => bans.ban(subject, { ms, reason } as BanOptions, who),
+    async run({ subject, ms, reason, force }, context) {
+      if (force !== true) await refuseUnknown(checked(subject), context)
+      await context.bans.ban(subject, { ms, reason } as BanOptions, context.who)
+    },
   },
   unban: { needs: 'change', isRecorded: true, run: ({ subject }, { bans, who }) => bans.unban(subject, who) },
   'lobby.unban': {
     needs: 'change',
     isRecorded: true,
-    run: ({ subject }, { lobby, record, who }) => record.inLobby(who, () => lobby()?.unban(checked(subject))),
+    run({ subject }, { lobby, record, who }) {
+      const own = lobby()
+      if (own === undefined) throw new NetError('NOT_READY', 'this server has no lobby now.', 'Try again in a second.')
+      record.inLobby(who, () => own.unban(checked(subject)))
+    },
   },
   boards: reading((accounts) => accounts.boards()),
   board: reading((accounts, args) => accounts.board(boardOf(args))),
