@@ -6,7 +6,7 @@ import { afterAll } from 'vitest'
 import { FOR_SHORT_RUNS } from '../../scripts/rigs/source-flags.ts'
 import { folderOfRelease, forkPeer, LAST_RELEASE } from '../cluster/last-release/peers.ts'
 import type { Job, Match, Played, Trace } from './play/match.ts'
-import { copyGames, unpackGames } from './released-games.ts'
+import { copyGames, unpackGames, withPublicInputs } from './released-games.ts'
 
 const HERE = fileURLToPath(new URL('.', import.meta.url))
 const FLAGS = [...FOR_SHORT_RUNS, '--min-semi-space-size=32']
@@ -38,8 +38,8 @@ export async function startSides(): Promise<Sides> {
   // Each mode has a copy of the games, so that their modules are in the same state for all three.
   const copies = {
     record: copyGames(folder, release),
-    replay: copyGames(folder, folder),
-    live: copyGames(folder, folder),
+    replay: withPublicInputs(copyGames(folder, folder)),
+    live: withPublicInputs(copyGames(folder, folder)),
   }
   return {
     games,

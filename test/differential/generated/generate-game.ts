@@ -1,4 +1,5 @@
 /** Puts a game and its rules together from traits. The match's seed draws their numbers. */
+import * as tickmesh from 'tickmesh'
 import { defineGame, fixed, float32, SeededRandom, stick } from 'tickmesh'
 import type { Match } from '../play/match.ts'
 import type { Program } from '../play/play-match.ts'
@@ -59,7 +60,12 @@ export async function generateGame({ traits: names, seed }: Match, options: obje
 function base({ at, has }: Setting): Trait {
   const noted = () => {}
   return {
-    game: { input: { move: stick() } },
+    // Clients predict their rivals' bodies. The last release has no `publicInput`, and sends them every input.
+    game: {
+      input: {
+        move: (has('body2d') || has('body3d')) && 'publicInput' in tickmesh ? tickmesh.publicInput(stick()) : stick(),
+      },
+    },
     rules: {
       onCreate: (room) => room.scheduleEvery('round', ROUND_MS),
       onJoin: (room, { seat }) => room.spawn('hero', { owner: seat, ...at(0, 2.5 * seat - 3, has('walks') ? 2.5 : 1) }),
