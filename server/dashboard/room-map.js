@@ -36,7 +36,12 @@ let camera = newCamera()
 export function roomMap(moment, options) {
   const { room, levelKey, onPick } = options
   /** @type {Level} */
-  const level = { walls: [], shapes: [], isCut: false, ...watch('room.level', { room, levelKey }, Infinity) }
+  const level = {
+    walls: [],
+    shapes: [],
+    isCut: false,
+    ...watch('room.level', { room, levelKey, inParts: true }, Infinity),
+  }
   if (camera.key !== `${levelKey} ${room}`) camera = newCamera(`${levelKey} ${room}`)
   const figures = moment.types.flatMap((type) => type.figures)
   for (const outline of [...level.walls, ...level.shapes]) include(outline)

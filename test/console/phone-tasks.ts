@@ -1,5 +1,5 @@
 /** The main jobs of an operator, on a phone's screen. They need the characters of `quest`. */
-import type { Page } from 'playwright-core'
+import type { Page, Route } from 'playwright-core'
 import { expect, it } from 'vitest'
 import type { SearchPage } from '../../server/src/operations/dashboard/search-actions.ts'
 import { type ConsoleRig, PHONE } from './rig.ts'
@@ -82,6 +82,9 @@ export function phoneTasks(rig: ConsoleRig): void {
       await page.getByRole('spinbutton', { name: 'value' }).fill(typed)
       await page.keyboard.press('Enter')
     }
+    // The server answers only once the page says that it waits.
+    const slow = (route: Route) => reads(page, 'Waiting for the server').then(() => route.continue())
+    await page.route('**/character.change', slow, { times: 1 })
     await addGold('0')
     await reads(page, 'This would change nothing')
     await addGold('-5')

@@ -268,6 +268,22 @@ describe('a notice', () => {
     expect(ann.notices.at(-1)).toEqual(told('Again'))
   })
 
+  it('to all moves with its room to a shard that never got it, and outlasts the longest text to the room', async () => {
+    const resumeRig = new ResumeRig()
+    const { client } = await resumeRig.join('ann')
+    const [toAll, toRoom] = ['a'.repeat(300), 'r'.repeat(300)]
+    runOn(resumeRig.owner.server.host, 'notice.all', { text: toAll, minutes: 30 })
+    resumeRig.rig.run(200)
+    runOn(resumeRig.owner.server.host, 'room.notice', { text: toRoom, minutes: 0.03 })
+    resumeRig.rig.run(100)
+    expect(client.of('notice').at(-1)?.message).toBe(`${toAll}\n${toRoom}`)
+    const before = resumeRig.core
+    resumeRig.move()
+    resumeRig.rig.run(2_000)
+    expect(resumeRig.core).not.toBe(before)
+    expect(resumeRig.core.notifier.announcement.running).toMatchObject([{ to: 'all', message: toAll }])
+  })
+
   it('that is taken back while a page has no link goes when the page is back', { tags: ['long'] }, async () => {
     const { lab, net, join, act, idOf } = start()
     const links: Link[] = []

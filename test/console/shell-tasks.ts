@@ -67,6 +67,7 @@ export function shellTasks(rig: ConsoleRig): void {
     const page = await rig.open('rooms', '')
     const signIn = page.getByRole('button', { name: 'Sign in' })
     if (rig.way.startsWith('two shards')) await signIn.click()
+    expect(await page.locator('#ask').textContent()).not.toContain('wrong')
     await page.getByLabel('Token').fill('not-a-token-of-this-server')
     await page.keyboard.press('Enter')
     await page.locator('#ask .bad').waitFor()
