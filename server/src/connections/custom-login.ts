@@ -1,5 +1,7 @@
 /** Calls a provider's `verify`, and tells a bad token from a function that fails. No error or log line quotes the token. */
+
 import { NetError } from '@tickmesh/shared'
+import pTimeout from 'p-timeout'
 import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import { TELLABLE } from './authentication.ts'
@@ -31,13 +33,14 @@ export function customLoginCheck(
 
   return async (token) => {
     const abort = new AbortController()
-    const timeUp = new Promise<never>((_, reject) =>
-      abort.signal.addEventListener('abort', () => reject(abort.signal.reason)),
-    )
-    const timer = setTimeout(() => abort.abort(new Error(late)), limitMs).unref()
+    const fallback = (): never => {
+      abort.abort(new Error(late))
+      throw abort.signal.reason
+    }
     const hidden = (text: string): string => text.replaceAll(token, '[auth]')
     try {
-      const user = await Promise.race([provider.verify(token, abort.signal), timeUp])
+      const verified = Promise.resolve(provider.verify(token, abort.signal))
+      const user = await pTimeout(verified, { milliseconds: limitMs, fallback })
       if (!user) throw badLogin('is not valid')
       if (subjectOf(user.subject) === undefined)
         throw new Error('its result has no subject of 1 to 200 characters. Return { subject: theUsersId }.')
@@ -49,8 +52,6 @@ export function customLoginCheck(
       const line = failureLine('login-verify-failed', problem, error, {})
       log({ ...line, message: hidden(line.message), stack: hidden(line.stack ?? '') })
       throw providerUnavailable()
-    } finally {
-      clearTimeout(timer)
     }
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { NetError } from '@tickmesh/shared'
+import ipaddr from 'ipaddr.js'
 import { parseIpv4, parseIpv6, unmapped } from '../platform/ip-address.ts'
 import { accountOf } from '../store/account.ts'
 
@@ -40,11 +41,8 @@ const NAMED: Readonly<Record<string, readonly string[]>> = {
   private: ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', 'fc00::/7'],
 }
 
-interface Range {
-  readonly ip: Ip
-  /** How many of the 128 bits must match, from the left. */
-  readonly bits: number
-}
+/** An address, and how many of its 128 bits must match, from the left. */
+type Range = [ipaddr.IPv6, number]
 
 /** Addresses, ranges such as `10.0.0.0/8`, and the names in `NAMED`. Throws BAD_ARGUMENT for anything else. */
 export class IpRangeSet {
@@ -55,7 +53,8 @@ export class IpRangeSet {
   }
 
   has(ip: Ip): boolean {
-    return this.ranges.some((range) => startsAlike(ip, range))
+    const address = toIpv6(ip)
+    return this.ranges.some((range) => address.match(range))
   }
 }
 
@@ -69,15 +68,12 @@ function parseRange(text: string): Range {
     const remedy = 'Give addresses, ranges such as "10.0.0.0/8", or "loopback", "linklocal", "private".'
     throw new NetError('BAD_ARGUMENT', `"${text}" is not an IP address or a range of addresses.`, remedy)
   }
-  return { ip, bits: isShort ? 96 + bits : bits }
+  return [toIpv6(ip), isShort ? 96 + bits : bits]
 }
 
-function startsAlike(ip: Ip, range: Range): boolean {
-  for (let i = 0; i * 8 < range.bits; i++) {
-    const ignored = Math.max(0, (i + 1) * 8 - range.bits)
-    if ((ip[i] ?? 0) >> ignored !== (range.ip[i] ?? 0) >> ignored) return false
-  }
-  return true
+/** An empty `ip` counts as `::`. */
+function toIpv6(ip: Ip): ipaddr.IPv6 {
+  return new ipaddr.IPv6(Array.from({ length: 16 }, (_, at) => ip[at] ?? 0))
 }
 
 /**

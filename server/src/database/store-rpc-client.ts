@@ -1,4 +1,7 @@
-/** A store in another thread or process. If the channel to it breaks, a later request opens a new one. */
+/**
+ * A store in another thread or process. If the channel to it breaks, a later request opens a new one. The other process
+ * may be of 0.8.0, whose messages birpc ignores. birpc also hides how many calls wait, which the limits here need.
+ */
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
 import { failure, type Outcome, type Reply, type Request } from './thread-messages.ts'
 

@@ -5,7 +5,7 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
-import { setTimeout as pause } from 'node:timers/promises'
+import pTimeout from 'p-timeout'
 import { formatAddress } from '../cluster/gossip/addresses.ts'
 import { PacketCodec } from '../cluster/gossip/packet-codec.ts'
 import { StreamCodec } from '../cluster/gossip/stream-codec.ts'
@@ -73,7 +73,7 @@ export class SeedNodePinger {
     const answered = new Promise<boolean>((resolve) => this.#answered.set(seqNo, () => resolve(true)))
     for (let n = 0; n < PINGS; n++) {
       port.sendGossip(to, this.#packets.pack([ping], false))
-      if (await Promise.race([answered, pause(UDP_MS, false, { ref: false })])) return true
+      if (await pTimeout(answered, { milliseconds: UDP_MS, message: false })) return true
     }
     return false
   }

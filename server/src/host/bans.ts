@@ -3,7 +3,7 @@
  * the database's, and the lobby's, which has the bans that no database has yet.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { subjectOf } from '../connections/ip-range-set.ts'
+import { subjectOf } from '#ban-subject'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { ActiveBan, StoredBans } from '../store/stored-bans.ts'
 import type { HostOptions } from './host-options.ts'

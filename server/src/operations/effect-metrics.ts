@@ -1,5 +1,5 @@
 /** The metrics of pending effects: those in this process's rooms, and those in the database's outbox. */
-import { setTimeout as wait } from 'node:timers/promises'
+import pTimeout from 'p-timeout'
 import type { OutboxGauge } from '../database/outbox-gauge.ts'
 import type { RoomRunner } from '../host/room-runner.ts'
 import type { Metric } from './prometheus-format.ts'
@@ -23,7 +23,7 @@ export function effectsInRooms({ recovery, loop }: EffectsSource['runner'], limi
 }
 
 export async function effectMetrics({ runner, outbox }: EffectsSource): Promise<Metric[]> {
-  if (outbox !== undefined) await Promise.race([outbox.read(), wait(MAX_WAIT_MS, undefined, { ref: false })])
+  if (outbox !== undefined) await pTimeout(outbox.read(), { milliseconds: MAX_WAIT_MS, message: false })
   const stored = outbox?.last
   const places = Object.entries({ rooms: effectsInRooms(runner, 1), ...(stored && { outbox: stored }) })
   return [

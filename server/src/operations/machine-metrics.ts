@@ -1,7 +1,7 @@
 /** Metrics of the container's memory, and of the disks that the server writes to. */
 import fs from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
+import pTimeout from 'p-timeout'
 import { memoryLimitsReader } from '../platform/container-limits.ts'
 import type { Metric } from './prometheus-format.ts'
 
@@ -21,7 +21,7 @@ export class MachineMetrics {
     this.#measuring ??= this.#measureDisks(paths).finally(() => {
       this.#measuring = undefined
     })
-    await Promise.race([this.#measuring, wait(DISK_MS, undefined, { ref: false })])
+    await pTimeout(this.#measuring, { milliseconds: DISK_MS, message: false })
     this.#memory ??= memoryLimitsReader()
     const [{ limitBytes, usedBytes }] = this.#memory()
     return [

@@ -1,6 +1,7 @@
 /**
  * Metrics of the server's process, under the names that dashboards for Node expect. The first request for metrics
- * starts to sample the event loop's delay, every 20 ms.
+ * starts to sample the event loop's delay, every 20 ms. The default metrics of `@prometheus-io/client` lack
+ * `nodejs_eventloop_utilization_ratio`, and cost an idle process 1 % of a core.
  */
 
 import { type ELDHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks'

@@ -1,4 +1,7 @@
-/** Writes figures in Prometheus's text format. Its client library would only join these lines. */
+/**
+ * Writes figures in Prometheus's text format. `@prometheus-io/client` would only join these lines, and takes 80 to
+ * 110 ms of CPU time to load: a slower start, or a pause of all rooms at the first scrape.
+ */
 import type { LogHistogram } from '../tick/log-histogram.ts'
 
 /**

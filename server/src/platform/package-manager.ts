@@ -1,4 +1,8 @@
-/** Finds out what installs a project's packages, so that advice names its commands. npm would spoil the work of the others. */
+/**
+ * Finds out what installs a project's packages, so that advice names its commands. npm would spoil the work of the
+ * others. package-manager-detector is asynchronous, while errors need the advice at once, and it takes a stray lock
+ * file in any folder above for the project's.
+ */
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 

@@ -1,6 +1,6 @@
 /**
  * Lets the console of one shard ask another, over the cluster port. Each call has a connection of its own, on which
- * one line of JSON goes each way.
+ * one line of JSON goes each way, as in 0.8.0. So there are no ids for a library such as birpc to match.
  */
 import type { Duplex } from 'node:stream'
 import { NetError } from '@tickmesh/shared'

@@ -1,4 +1,8 @@
-/** Reads the URL of a PostgreSQL, and explains its errors. The authority and the game's database both use this. */
+/**
+ * Reads the URL of a PostgreSQL, and explains its errors. The authority and the game's database both use this.
+ * pg-connection-string throws for `sslrootcert=system`, accepts a misspelt `sslmod=require` without TLS, and reads
+ * `user:12/secret@host` as a database whose name, which errors show, has a part of the password.
+ */
 import { existsSync } from 'node:fs'
 import { NetError } from '@tickmesh/shared'
 import { connectionError } from './connection-error.ts'

@@ -1,4 +1,5 @@
 /** Keeps the list of ICE servers for new peers. If the option is a function, it is called again for each of them. */
+
 import { NetError } from '@tickmesh/shared'
 import {
   type IceServers,
@@ -6,6 +7,7 @@ import {
   type NativeIceServer,
   nativeIceServers,
 } from '@tickmesh/shared/internal'
+import pTimeout from 'p-timeout'
 
 /** A function that takes longer than this does not delay the player any more. */
 const PATIENCE_MS = 1_000
@@ -57,16 +59,11 @@ export class RtcIceServers {
   async refresh(): Promise<void> {
     const option = this.#option
     if (typeof option !== 'function') return
-    let timer: NodeJS.Timeout | undefined
-    const patience = new Promise<never>((_resolve, reject) => {
-      timer = setTimeout(() => reject(new Error(`it took longer than ${PATIENCE_MS} ms`)), PATIENCE_MS)
-    })
+    const limit = { milliseconds: PATIENCE_MS, message: `it took longer than ${PATIENCE_MS} ms` }
     try {
-      this.#use(await Promise.race([option(), patience]))
+      this.#use(await pTimeout(Promise.resolve(option()), limit))
     } catch (error) {
       this.#onFailure(error)
-    } finally {
-      clearTimeout(timer)
     }
   }
 }

@@ -1,9 +1,9 @@
-/** prom-client is the reference for the text format. */
-import { Counter, Gauge, Registry } from 'prom-client'
+/** Prometheus's own client is the reference for the text format. */
+import { Counter, Gauge, Registry } from '@prometheus-io/client'
 import { expect, it } from 'vitest'
 import { METRICS_CONTENT_TYPE, metricText } from '../../src/operations/prometheus-format.ts'
 
-it('writes the same text as prom-client, also for odd labels and numbers', async () => {
+it('writes the same text as the official client, also for odd labels and numbers', async () => {
   const registry = new Registry()
   const about = { help: 'A "b" \\ c\nd', labelNames: ['key'], registers: [registry] }
   const figures = Object.entries({ '': 0, 'a"b': 1e21, 'a\\n': -1e-9, 'a\nö': Infinity, '},': -Infinity })

@@ -1,4 +1,8 @@
-/** Calls functions of the process at the other end of Node's channel for messages, and answers its calls. */
+/**
+ * Calls functions of the process at the other end of Node's channel for messages, and answers its calls. Supervisors
+ * and shards of 0.8.0 use these messages. birpc ignores them, and even after a translation it leaves their first call,
+ * with the id 0, unanswered. It also has no time limit per call, and reports `throw undefined` as a success.
+ */
 import { ProjectError } from '../project/project-error.ts'
 
 export type Functions<Names> = Record<keyof Names, (given: never) => unknown>

@@ -1,4 +1,7 @@
-/** Answers with one file of a page. The package `send` does ranges and streaming; it has no compression or memory. */
+/**
+ * Answers with one file of a page. The package `send` does ranges and streaming; it has no compression or memory.
+ * sirv ends the process with ENOENT if a build has deleted a file, and answers `bytes=-3` with the first four bytes.
+ */
 import { createReadStream } from 'node:fs'
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http'
 import { basename, dirname } from 'node:path'

@@ -1,5 +1,6 @@
 /** The child processes of a bench, whose functions the parent calls. */
 import { type ChildProcess, type ForkOptions, fork } from 'node:child_process'
+import pTimeout from 'p-timeout'
 import { type Functions, ProcessRpc } from '../../processes/process-rpc.ts'
 import { ProjectError } from '../../project/project-error.ts'
 
@@ -53,16 +54,11 @@ export class Worker<Theirs extends Functions<Theirs>> {
     name: Name,
     ...[given, maxMs = this.#patienceMs]: Question<Theirs[Name]>
   ): Promise<Awaited<ReturnType<Theirs[Name]>>> {
-    let timer: NodeJS.Timeout | undefined
-    const late = new Promise<never>((_resolve, reject) => {
-      if (maxMs === undefined) return
-      const silence = `A process of the bench did not answer "${name}" within ${Math.round(maxMs / 1000)} s.`
-      const remedy = 'Look for an endless loop in the game, or try a less busy machine.'
-      timer = setTimeout(() => reject(new ProjectError(`${silence} ${remedy}`)), maxMs)
-    })
-    return Promise.race([this.#processRpc.ask(name, given as never), late, this.#ended]).finally(() =>
-      clearTimeout(timer),
-    )
+    const answer = Promise.race([this.#processRpc.ask(name, given as never), this.#ended])
+    if (maxMs === undefined) return answer
+    const silence = `A process of the bench did not answer "${name}" within ${Math.round(maxMs / 1000)} s.`
+    const remedy = 'Look for an endless loop in the game, or try a less busy machine.'
+    return pTimeout(answer, { milliseconds: Math.max(1, maxMs), message: new ProjectError(`${silence} ${remedy}`) })
   }
 
   /** Kills the process, because a process in an endless loop would not follow a request. */

@@ -1,6 +1,7 @@
 /**
  * Finds the packages that a built server can load. A package manager's production install also keeps each development
- * package that is an optional peer of another, such as Vite and three.js.
+ * package that is an optional peer of another, such as Vite and three.js. `@vercel/nft` leaves out a dependency whose
+ * name is computed, as in `import(process.env.DRIVER)`, so the deployed server would fail.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,7 @@
-/** Sends HTTP requests to a store. It does not use `fetch`, which takes no custom CA or client certificate. */
+/**
+ * Sends HTTP requests to a store. `fetch` takes no custom CA or client certificate. undici would replace only the call
+ * of `request`, and takes 150 ms of CPU time and 8 MB to load.
+ */
 import { Agent, type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http'
 import { Agent as TlsAgent } from 'node:https'
 import { createConnection, type NetConnectOpts, type Socket } from 'node:net'

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
+import pTimeout from 'p-timeout'
 import { ProjectError } from '../../../project/project-error.ts'
 import { IMAGE_NODE_FLAGS, IMAGE_VARIABLES } from '../../deploy/dockerfile.ts'
 import { OPENING_MS, type PlayChoices } from '../bench-player.ts'
@@ -74,7 +75,7 @@ async function load(plan: LoadPlan, clientPool: ClientPool, target: Target): Pro
     const search = new CapacitySearch({ ...facts, maxPlayers, hasOneCore: url === null })
     const end = await takeSteps(plan, clientPool, target, search, facts.roomSize)
     // Players say goodbye, so that the server does not keep their seats.
-    await Promise.race([clientPool.resize(target.url, 0, 1, LEAVE_MS).catch(() => {}), wait(LEAVE_MS)])
+    await pTimeout(clientPool.resize(target.url, 0, 1, LEAVE_MS), { milliseconds: LEAVE_MS }).catch(() => {})
     const { steps } = search
     return { kind: 'load', version: 1, ...facts, url, secondsPerStep, steps, ...search.outcome(end), ...end }
   } finally {
