@@ -40,3 +40,25 @@ it('the command finds a player, looks after a leaderboard, and shows its own rec
   await expect(run('remove-score gold')).rejects.toThrow('remove-score NAME ID')
   await expect(run('unban id-7 --hours 1')).rejects.toThrow('--hours and --reason belong to ban, not to unban.')
 }, 120_000)
+
+it('the command bans the one account of a name, and no one for an ambiguous name or an unknown id', async () => {
+  const file = newPath()
+  const names = { 'id-1': 'Annabel', 'id-2': 'Bob', 'id-3': 'bob', 'id-4': '203.0.113.7' }
+  await using(SQLITE, file, async ({ play }) => {
+    for (const [id, name] of Object.entries(names)) await play(id, name)
+  })
+  const [log] = (['log', 'error'] as const).map((name) => vi.spyOn(console, name).mockImplementation(() => {}))
+  onTestFinished(() => void vi.restoreAllMocks())
+  const run = (line: string) =>
+    account.run([...line.split(' '), '--database', file]).then(() => log?.mock.lastCall?.[0])
+  const banned = async () => (await run('bans')).match(/(?<="subject":")[^"]+/g)
+  for (const line of ['ban Bob', 'ban Anna', 'unban Bob']) await expect(run(line)).rejects.toThrow('exactly one')
+  for (const line of ['ban id-9', 'unban id-9']) await expect(run(line)).rejects.toThrow('no known id')
+  expect(await run('ban annabel --hours 2')).toBe('Banned "id-1" (annabel) for 2 h.')
+  for (const line of ['ban id-2', 'ban 203.0.113.7', 'ban id-9 --force', 'ban Annabel --force']) await run(line)
+  expect(await banned()).toEqual(['203.0.113.7', 'Annabel', 'id-1', 'id-2', 'id-9'])
+  for (const id of ['203.0.113.7', 'Annabel', 'id-9']) await run(`unban ${id}`)
+  expect(await banned()).toEqual(['id-1', 'id-2'])
+  expect(await run('unban Annabel')).toBe('"id-1" (Annabel) has no ban now.')
+  expect(await banned()).toEqual(['id-2'])
+}, 120_000)

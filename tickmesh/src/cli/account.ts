@@ -1,6 +1,5 @@
 /** `tickmesh account`: looks after the players in the game's database, also while the server runs. */
-import { isIP } from 'node:net'
-import { type Accounts, accountsFor, pruneGuests } from '@tickmesh/server/database'
+import { type Accounts, accountsFor, banTarget, pruneGuests } from '@tickmesh/server/database'
 import { FLAG, readArguments, readCount, TEXT } from '../commands/command-line.ts'
 import { DATABASE_FLAGS } from '../commands/game-database.ts'
 import { ProjectError } from '../project/project-error.ts'
@@ -63,15 +62,26 @@ const VERBS: Readonly<Record<string, Verb>> = {
   },
   ban: {
     takes: 'ID',
-    flags: ['hours', 'reason'],
-    async run({ accounts, id, flags }) {
+    flags: ['hours', 'reason', 'force'],
+    async run({ accounts, parts, id, flags }) {
       const hours = readCount(flags.hours, '--hours', 0, 1_000_000)
-      if (isIP(id.replace(/\/64$/, '')) === 0) known(await accounts.get(id))
-      await accounts.ban(id, { reason: flags.reason, ms: hours === 0 ? undefined : hours * HOUR_MS })
-      return `Banned "${id}" for ${hours === 0 ? 'ever' : `${hours} h`}.`
+      const subject = flags.force ? id : await banTarget(id, accounts, parts.database)
+      await accounts.ban(subject, { reason: flags.reason, ms: hours === 0 ? undefined : hours * HOUR_MS })
+      const time = `for ${hours === 0 ? 'ever' : `${hours} h`}`
+      return flags.force ? `The ban of the id "${id}" is stored, ${time}.` : `Banned ${whom(subject, id)} ${time}.`
     },
   },
-  unban: { takes: 'ID', run: ({ accounts, id }) => accounts.unban(id).then(() => `"${id}" has no ban now.`) },
+  unban: {
+    takes: 'ID',
+    flags: ['force'],
+    async run({ accounts, parts, id, flags }) {
+      // A banned id may also be some player's name.
+      const isMeant = flags.force || (await accounts.get(id)).ban
+      const subject = isMeant ? id : await banTarget(id, accounts, parts.database)
+      await accounts.unban(subject)
+      return `${whom(subject, id)} has no ban now.`
+    },
+  },
   bans: { takes: '', run: async ({ accounts }) => lines(await accounts.bans(), 'There are no bans.') },
   boards: { takes: '', run: async ({ accounts }) => lines(await accounts.boards(), 'There are no leaderboards.') },
   board: {
@@ -116,6 +126,10 @@ function lines(entries: readonly object[], none: string): string {
   return entries.map((entry) => JSON.stringify(entry)).join('\n') || none
 }
 
+function whom(subject: string, typed: string): string {
+  return subject === typed ? `"${subject}"` : `"${subject}" (${typed})`
+}
+
 function isEmpty({ characters, scores, logins, names = [] }: Account): boolean {
   return characters.length + scores.length + logins.length + names.length === 0
 }
@@ -137,9 +151,11 @@ export async function run(args: readonly string[]): Promise<number> {
   const wanted = verb.takes.match(/\S+/g) ?? []
   if (words.length > wanted.length || wanted.some((word, at) => !word.startsWith('[') && !words[at]))
     throw new ProjectError(`Write: npx tickmesh account ${name} ${verb.takes}`)
-  for (const [other, { flags: own = [] }] of Object.entries(VERBS))
-    if (own.some((flag) => flags[flag] !== undefined && !verb.flags?.includes(flag)))
+  for (const [other, { flags: theirs = [] }] of Object.entries(VERBS)) {
+    const own = theirs.filter((flag) => !verb.flags?.includes(flag))
+    if (own.some((flag) => flags[flag] !== undefined))
       throw new ProjectError(`--${own.join(' and --')} belong${own.length > 1 ? '' : 's'} to ${other}, not to ${name}.`)
+  }
   await withDatabase(flags, async (database) => {
     const parts = { database, timer, record: recordIn(database), games: gamesInFolder }
     const accounts = accountsFor({ ...parts, writeBan: (ban) => database.request('ban', ban) }, OPERATOR)

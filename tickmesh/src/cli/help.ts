@@ -44,7 +44,7 @@ ${CONFIG_FLAG}
   tickmesh account go-back ID SAVE [--yes]  previews restoring an earlier save; --yes restores it
       [--character NAME] [--id TEXT]        selects one of several characters; --id is an idempotency key
   tickmesh account board NAME               lists the accounts in a leaderboard
-  tickmesh account ban|unban ID             bans a player permanently, or for [--hours 24] [--reason text]
+  tickmesh account ban|unban ID|NAME        bans a player permanently, or for [--hours 24] [--reason text]; an unknown id needs [--force]
   tickmesh account remove-score NAME ID     hides a leaderboard entry until restore-score NAME ID
   tickmesh account new-season NAME [--gain] resets a leaderboard, and archives its entries as NAME@1, NAME@2 and so on
   tickmesh account bans|boards              lists the bans, or the leaderboards

@@ -3,14 +3,14 @@
  * database.
  */
 import { NetError } from '@tickmesh/shared'
-import { parseAddress } from '../../connections/ip-range-set.ts'
 import { checked, readAuditLog, readBans } from '../../database/account-context.ts'
 import { type Accounts, searchAccounts } from '../../database/accounts.ts'
+import { hasData, isKnownSubject, MAX_MATCHES } from '../../database/ban-target.ts'
 import type { CharacterChange } from '../../features/saves/admin-character-edits.ts'
 import { roomsOfAccount } from '../../host/list-rooms.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'
 import type { Action, ActionContext, Actions, Args, ShardAnswer } from './admin-action.ts'
-import { MAX_MATCHES, skipOf } from './search-actions.ts'
+import { skipOf } from './search-actions.ts'
 
 export type BanPage = Awaited<ReturnType<typeof banPage>>
 
@@ -49,20 +49,10 @@ function editOptions({ character, id, force, strict, dryRun }: Args) {
   }
 }
 
-function hasData({ characters, scores, logins, names = [], lastSeenMs }: Awaited<ReturnType<Accounts['get']>>) {
-  return characters.length + scores.length + logins.length + names.length > 0 || lastSeenMs !== undefined
-}
-
-/** A ban takes any string, so a name or a typo would ban no one. */
 async function refuseUnknown(subject: string, { accounts, record: { database }, call }: ActionContext): Promise<void> {
-  if (parseAddress(subject.replace(/\/64$/, '')) !== undefined) return
-  const data = await accounts?.get(subject)
-  if (data && (hasData(data) || data.ban)) return
+  if (await isKnownSubject(subject, accounts, database)) return
   const answers = (await call('account.rooms', { account: subject })) as ShardAnswer<string[]>[]
   if (answers.some(({ result = [] }) => result.length > 0)) return
-  // A game may save nothing about a player whom an operator has just kicked.
-  const entries = database ? await readAuditLog(database, { account: subject }) : []
-  if (entries.some(({ action }) => action === 'room.kick')) return
   const problem = `no one was banned, because no known account has the id "${subject}".`
   const silent = answers.flatMap(({ error }) => error ?? [])
   throw new NetError('BAD_ARGUMENT', problem, [...silent, 'Find the player first, or force the ban.'].join(' '))

@@ -2,6 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { checked } from '../../database/account-context.ts'
 import { searchAccounts } from '../../database/accounts.ts'
+import { isExactMatch, MAX_MATCHES, onlyMatch } from '../../database/ban-target.ts'
 import { playerNameOf } from '../../features/console/room-report.ts'
 import type { RoomHost } from '../../host/room-host.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
@@ -11,8 +12,6 @@ import type { ActionContext, Actions, Args, ShardAnswer } from './admin-action.t
 export type SearchPage = Awaited<ReturnType<typeof search>>
 type Online = ReturnType<typeof onlineHere>
 
-/** A search reads this many names from each shard and table. Its answer says if there are more. */
-export const MAX_MATCHES = 2_000
 const PAGE_ACCOUNTS = 25
 const MAX_NAMED = 100
 
@@ -56,9 +55,8 @@ async function search(args: Args, { accounts, record: { database }, call }: Acti
   for (const { account, name, isNameUnverified } of seats)
     matches.set(account, { account, name, isNameUnverified, by: account === text ? 'id' : 'name' })
   for (const one of saved?.found ?? []) matches.set(one.account, one)
-  const isExact = ({ by, name }: FoundAccount) => by !== 'name' || name.toLowerCase() === text.toLowerCase()
   const rank = (one: FoundAccount) =>
-    one.by !== 'name' ? 0 : (online.has(one.account) ? 1 : 3) + (isExact(one) ? 0 : 1)
+    one.by !== 'name' ? 0 : (online.has(one.account) ? 1 : 3) + (isExactMatch(one, text) ? 0 : 1)
   const all = [...matches.values()].sort(
     (a, b) => rank(a) - rank(b) || (a.name + a.account < b.name + b.account ? -1 : 1),
   )
@@ -67,18 +65,15 @@ async function search(args: Args, { accounts, record: { database }, call }: Acti
     const seated = seats.flatMap(({ account, room }) => (account === one.account ? room : []))
     return { ...one, rooms: [...new Set([...seated, ...rooms])], lastSeenMs }
   })
-  const exact = all.filter(isExact)
   const isCut = saved?.isCut === true || answers.some(({ result }) => result?.isCut)
   const missing = answers.flatMap(({ shard, error }) => (error === undefined ? [] : { shard, error }))
-  const isOnly = exact.length === 1 && !isCut && missing.length === 0
   return {
     found: await Promise.all(page),
     count: all.length,
     pageSize: PAGE_ACCOUNTS,
     isCut,
     missing,
-    /** The account that `text` names beyond doubt: by its id, or else as the only one with this name or login. */
-    only: exact.find(({ by }) => by === 'id') ?? (isOnly ? exact[0] : undefined),
+    only: onlyMatch(all, text, !isCut && missing.length === 0),
   }
 }
 
