@@ -7,6 +7,8 @@
  * Replacing them only during a step would miss `const { sin } = Math`, constants and motions. A bundler's rewrite would
  * miss the packages that Node loads itself. Rewriting `**` would make a built client differ from the
  * server, so it is only reported.
+ *
+ * It does not reach the `Math` of another iframe. Games in one process share `Math`, so give each of them this line.
  */
 import { replaceMath } from '@tickmesh/shared/internal'
 

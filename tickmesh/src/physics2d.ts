@@ -58,7 +58,11 @@ export interface Physics2 {
   force(entity: BodyEntity2, x: number, y: number, point?: Vector2): void
   /** Turns the body for one tick. */
   torque(entity: BodyEntity2, torque: number): void
-  /** Calls `visit` for each body and each piece of scenery that this body touches now, even while the body sleeps. */
+  /**
+   * Calls `visit` for each body and each piece of scenery that this body touches now, even while the body sleeps.
+   *
+   * Like `raycast` and `isResting`, it also works in client code, on rendered entities.
+   */
   contacts(entity: BodyEntity2, visit: (contact: Contact) => void): void
   /**
    * Finds the nearest body or scenery that a ray hits. It never hits `from`. The direction can have any length.

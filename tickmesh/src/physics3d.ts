@@ -59,7 +59,11 @@ export interface Physics3 {
   force(entity: BodyEntity3, x: number, y: number, z: number, point?: Vector3): void
   /** Turns the body for one tick. */
   torque(entity: BodyEntity3, x: number, y: number, z: number): void
-  /** Calls `visit` for each body and each piece of scenery that this body touches now, even while the body sleeps. */
+  /**
+   * Calls `visit` for each body and each piece of scenery that this body touches now, even while the body sleeps.
+   *
+   * Like `raycast` and `isResting`, it also works in client code, on rendered entities.
+   */
   contacts(entity: BodyEntity3, visit: (contact: Contact) => void): void
   /**
    * Finds the nearest body or scenery that a ray hits. It never hits `from`. The direction can have any length.

@@ -181,6 +181,9 @@ export interface Room<S extends Shape> {
    * Called when a predicted event did not happen on the server. Undo what your `onEvent` listener showed for it. An event
    * that happened with another outcome is withdrawn, too, and then reported again. Its outcome is all fields that are not
    * `smooth`, such as `bool`, `enumeration`, `int` and `entityRef`.
+   *
+   * After an outage, the server lists at most 256 events, and predicted ones beyond that list are not withdrawn. Nor
+   * are those of other players or unowned entities, with `interest` or `predict: 'own'`.
    */
   onEventWithdrawn<Name extends keyof S['events'] & string>(
     name: Name,

@@ -48,6 +48,9 @@ type ExtentSize<Name extends string> =
  * type or private field. It examines up to four players in a tick, so it can miss a single read. It reports no hit,
  * which is a tick in which the hidden entity causes a command or a despawn, and no entity that is more than half the
  * radius from the player.
+ *
+ * A client learns when an entity that it sees was spawned or despawned, even if that was up to four snapshot intervals
+ * out of sight. It also learns where, unless `visible` can hide the type.
  */
 export interface InterestOf<S extends Shape, Room, Player> {
   /**
@@ -111,11 +114,17 @@ export interface InterestOf<S extends Shape, Room, Player> {
    * Returns whether a player sees this entity. It is not called for the player's own entities and for the types in
    * `always`, which the player sees anyway. If `grid` is set, it is called only for entities near the player. Otherwise
    * it is called for all others, for each player and snapshot.
+   *
+   * It does not hide the cells of a grid. It can hide a child of a visible parent, but no ancestor of the player's own
+   * entities.
    */
   visible?(room: Room, viewer: Player, entity: AnyView<S>): boolean
   /**
    * Whether `ctx.seenBy` on the server includes entities that are hidden from the shooter, so that shots hit them. Default:
    * true, as for a player in a bush. Set it to false if `visible` separates floors or instances.
+   *
+   * This does not stop cheats: a modified client can send an input for which the server cannot rewind, and `ctx.seenBy`
+   * then has the whole current world. So also check the floor in the command that deals damage.
    */
   readonly hitsHidden?: boolean
   /**
@@ -133,6 +142,9 @@ export interface InterestOf<S extends Shape, Room, Player> {
    * An event has a position if it has the same position fields as an entity. `isSeen` is the answer of that list.
    *
    *     hears: (_room, _viewer, event, _fields, isSeen) => isSeen || event === 'thunder'
+   *
+   * When an entity comes into view, the player also gets its events since the previous snapshot, unless it has
+   * teleported since.
    */
   hears?(
     room: Room,

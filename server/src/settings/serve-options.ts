@@ -90,6 +90,10 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * takes only its own `path`: health checks and metrics are below it, such as `/tickmesh/metrics`. The app keeps all
    * other requests and WebSockets, and passes requests for the client's files to `server.answerPage`. The options
    * `port`, `tls` and `transport` have no effect.
+   *
+   * The game also takes a WebSocket at its `path` under any prefix, such as `/play/tickmesh`, and `rtc`, `origin` and
+   * `visit` below that. Several games can share a port if each has its own `path`. Then call `stopOnSignals` once, with
+   * an object whose `drain` drains them all.
    */
   readonly attachTo?: NetServer
   /** The URL path at which clients connect; `/tickmesh` by default. */
@@ -162,7 +166,12 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * `tickmesh start`. That default uses only the folder, unless `deployment` is set.
    */
   readonly keepMatches?: boolean
-  /** The folder for the journals of `keepMatches`; `data/journals` by default. */
+  /**
+   * The folder for the journals of `keepMatches`; `data/journals` by default.
+   *
+   * Crash files go into its `crashes`. A server that calls `serve` itself writes them only if it has journals or this
+   * option.
+   */
   readonly matchesDir?: string
   /**
    * With `keepMatches`, a new server takes over the matches of an older one with the same PostgreSQL and game. Give

@@ -16,12 +16,20 @@ import { AttachmentSystem } from './attachment-system.ts'
  *
  * Clients predict all unowned entities of a type with this field, so a step can grab them. If a type has several such
  * fields, the first that is set counts.
+ *
+ * A child's own `motion` still runs. If your code sets a child's position, the child does not also follow its parent in
+ * that stage of the tick.
  */
 export function parentRef(
   options: {
     /** The parent's `step` and `motion` get the inputs of this entity's owner, whose client predicts the parent. */
     readonly steers?: boolean
-    /** The child also turns with its parent: by the parent's first `angle` field, or the rotation of a 3D body. */
+    /**
+     * The child also turns with its parent: by the parent's first `angle` field, or the rotation of a 3D body.
+     *
+     * It turns from the x axis towards the y axis. If the parent has a `z` field and `up` is not `'z'`, it turns around
+     * the y axis, like `rotation.y` in three.js. A rotation field that both have, such as `heading`, changes alike.
+     */
     readonly turns?: boolean
   } = {},
 ): Field<EntityId, 'public'> {

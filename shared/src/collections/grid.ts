@@ -69,6 +69,8 @@ function checkGrid(width: number, height: number, cell: AnyField, cellSize: numb
  * With `interest`, clients receive chunks of 32 × 32 cells, or of 64 × 64 in grids of over a million cells. A player
  * who joins gets all cells that it may see in its first snapshot. Uniform areas compress well, and noise does not
  * compress.
+ *
+ * A grid of `serverOnly(cell)` is not sent. To send a whole grid, as for a minimap, list it in `interest.always`.
  */
 export function grid<Cell>(
   width: number,

@@ -19,6 +19,9 @@ export interface TrailOptions {
  * names of the entity's position.
  *
  *     fields: { x: place, y: place, body: trail(record({ x: place, y: place }), 500) }
+ *
+ * Steps, rules and `ctx.seenBy` read the stored points. Use a `list` for points that must stay on the ground, such as
+ * the corners of a light cycle's wall.
  */
 export function trail<const Item extends RecordField>(
   point: Item,

@@ -14,6 +14,9 @@ const KINDS = ['int', 'fixed', 'timer', 'text', 'textField']
  *
  * Never use it for a value that is traded, such as coins: what is clamped off is lost. A list cannot saturate:
  * only the game knows which item should go.
+ *
+ * It clamps only writes. A saved value that a deploy makes too large is still refused, except that a timer is
+ * shortened.
  */
 export function saturates<F extends Field<number> | Field<string> | Text>(field: F): F {
   if (CHECKS_DEFINITIONS && !KINDS.includes(field?.kind))

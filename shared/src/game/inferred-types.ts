@@ -232,6 +232,8 @@ export interface SeenWorld<S extends Shape, Self = EntityBase> {
   /**
    * The time that the client rendered, in fractional ticks: its `frame.viewTick`. A counter in `world` jumps from one
    * snapshot to the next. So store the tick of an attack in a field, and compare it with this.
+   *
+   * With `predict: 'all'`, it is the client's `frame.tick`.
    */
   readonly tick: number
   /**
@@ -382,14 +384,24 @@ export interface StepContext<S extends Shape> {
    *     if (fire && ctx.canSpawn('bullet')) ctx.spawn('bullet', { x: ship.x, y: ship.y })
    */
   canSpawn(type: EntityName<S>, count?: number): boolean
-  /** Removes an entity. A client predicts that for any entity, such as a pellet that its hero eats. */
+  /**
+   * Removes an entity. A client predicts that for any entity, such as a pellet that its hero eats.
+   *
+   * A later write to one of its saved fields throws READ_ONLY. On a screen, an `entityRef` to it may outlast it until
+   * the next snapshot.
+   */
   despawn(entity: EntityBase): void
   /**
    * Lag compensation: the world rewound to what the entity's owner saw when making this input. Use it for hit
    * detection: `ctx.seenBy(player).raycast(player, input.aim)`.
    */
   seenBy<Self extends EntityBase>(entity: Self): SeenWorld<S, Self>
-  /** A random number from 0 up to, but not including, 1. Server and client get the same one. */
+  /**
+   * A random number from 0 up to, but not including, 1. Server and client get the same one.
+   *
+   * A press keeps its numbers if the server applies it late, unless WebRTC has lost all of the client's packets for 12
+   * ticks in a row. A modified client can compute them in advance, so use `secretRandom` for loot.
+   */
   random(): number
   /** A random number from 0 up to, but not including, 1, that clients cannot know. Throws SERVER_ONLY on a client. */
   secretRandom(): number

@@ -72,6 +72,9 @@ const has = { type: undefined as object | undefined, world: false, grounded: fal
  *       player.vz = move.y * 6
  *       walk(player, dt, solidMesh(level), { radius: 0.4, height: 1.8 })
  *     }
+ *
+ * The step of the position fields must be at most 1/25 of `radius`. An entity that starts inside the mesh moves to a
+ * free position, at most its height or four times its radius away. If there is none, it does not move.
  */
 export function walk(walker: Walker, dt: number, solid: Solid, options: WalkOptions): void {
   if (!(solid instanceof CollisionMesh)) refuse('its third argument is no solid mesh', 'Pass solidMesh(level).')

@@ -46,6 +46,8 @@ export function boxesOverlap(a: PlacedBox, sizeA: BoxSize, b: PlacedBox, sizeB: 
  *     for (const crate of ctx.world.crate) if (separateBoxes(hero, HERO, crate, CRATE, walls).down) hero.grounded = true
  *
  * The options are those of `moveBox`. A box must have `vx` and `vy`, and be predicted, unless it is `immovable`.
+ *
+ * It tests only the current positions, so fast boxes can pass through each other. For tall stacks, use rigid bodies.
  */
 export function separateBoxes(
   a: PlacedBox,

@@ -35,6 +35,10 @@ const path = /* @__PURE__ */ new Float64Array(2)
  *
  * `ax` and `ay` are the acceleration in this tick, in units per second². The option `arcade` has drag and speed limits,
  * and `solidGrid` makes walls of a grid's cells, which may change.
+ *
+ * The step of `x` and `y` may be at most 1/16 of the box's shorter side, and the range of `vy` limits the falling
+ * speed. The box bounces only along x and y, also on a slope. To drop through one-way walls, pass a second list without
+ * them.
  */
 export function moveBox(
   box: MovingBox,

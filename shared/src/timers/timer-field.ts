@@ -39,6 +39,8 @@ interface TimerAccess extends BlockPlace {
  *       if (fire && hero.cooldown === 0) hero.cooldown = 0.5
  *       if (ranOut(hero, 'cooldown')) ctx.emit('reloaded')
  *     }
+ *
+ * Assigning 0 cancels it without `ranOut`. So shorten a fuse with `Math.max(ctx.dt, bomb.fuse - 1)`.
  */
 export function timer(maxSeconds: number): Field<TimerSeconds, 'public'> {
   if (CHECKS_DEFINITIONS && !(typeof maxSeconds === 'number' && maxSeconds >= MS && maxSeconds <= MAX_SECONDS))

@@ -117,6 +117,8 @@ const LAST_FACE_BUTTON = 3
  *
  * The touch controls keep clear of a phone's notch. Their element is hidden without a touch screen, so CSS can make
  * room for them with `body:has(.tickmesh-controls:not([hidden]))`.
+ *
+ * To fill the screen of a phone with a notch, add `viewport-fit=cover` to the page's viewport.
  */
 export function controls<const Name extends string = never>(options: ControlsOptions<Name> = {}): Controls<Name> {
   checkOptions('controls', options)

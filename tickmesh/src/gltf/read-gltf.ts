@@ -29,6 +29,8 @@ const MAX_TRIANGLES = 1_000_000
  *
  * Draco compression needs the package `draco3d`, and meshopt compression needs `meshoptimizer`. Not supported: more
  * than 1,000,000 triangles, and solid objects with animated rotation, bones or shape keys (morph targets).
+ *
+ * `gltfpack -cz` needs `meshoptimizer` 0.23 or newer.
  */
 export async function readGltf(file: unknown, options: GltfOptions = {}): Promise<GltfLevel> {
   checkOptions('readGltf', options)

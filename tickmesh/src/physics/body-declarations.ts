@@ -153,6 +153,8 @@ export interface BodyOptions<S, J, Turns, While extends string = string> extends
    * Rapier computes the bodies near a fast kinematic body in up to 32 substeps per tick, which costs CPU time. If a
    * kinematic body presses a ball against a wall, it passes through the ball. A hull, a body of several shapes or one
    * with joints may be pressed through the wall.
+   *
+   * A body whose entity is `asleep` is fixed, even when it is hit.
    */
   readonly kind?: 'dynamic' | 'kinematic' | 'fixed'
   /** In kilograms; 1 by default. */
@@ -192,7 +194,11 @@ export interface PhysicsOptions<V, S, L = never> {
   readonly gravity?: V
   /** How many of the game's units are a metre: 100 for centimetres, about 50 for pixels. 1 by default. */
   readonly unitsPerMetre?: number
-  /** Bodies stop at this distance from the origin along each axis. By default 500 metres. */
+  /**
+   * Bodies stop at this distance from the origin along each axis. By default 500 metres.
+   *
+   * It can be at most about 4 km.
+   */
   readonly reach?: number
   /** The greatest speed along each axis, in units per second. By default 200 metres per second. */
   readonly topSpeed?: number

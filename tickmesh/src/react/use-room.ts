@@ -58,6 +58,8 @@ const RETRY_MS = 120_000
  *     }
  *
  * To play without a server: `useRoom(game, (options) => playLocally(game, rules, options))`.
+ *
+ * It reads the other options only when it joins. StrictMode joins only once.
  */
 export function useRoom<S extends Shape>(
   game: Game<S>,

@@ -6,6 +6,9 @@ import { xmlToJson } from './xml-to-json.ts'
 /**
  * A map's external tilesets and templates, as strings, bytes or parsed JSON. Pass an object keyed by path or file name,
  * or a function. The function takes a path relative to the map's folder, and returns `undefined` for a missing file.
+ *
+ * If the map names `rock.tsx` and that is missing, its export `rock.tsj` or `rock.json` is read instead. For maps from
+ * players, do not read from disk: a map can name any path.
  */
 export type TiledFiles = { readonly [path: string]: unknown } | ((path: string) => unknown)
 

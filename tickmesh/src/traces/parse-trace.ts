@@ -32,7 +32,12 @@ const SAMPLES = 'Each line needs a time and a value, in ascending order of time:
 const MAHIMAHI =
   'A file with one column is a Mahimahi trace: whole ms since its start, in ascending order. For delays, write two columns: "20 23.5".'
 
-/** Throws BAD_ARGUMENT with the file and line of the first mistake. */
+/**
+ * Throws BAD_ARGUMENT with the file and line of the first mistake.
+ *
+ * In a table, each value holds until the next time, in both directions. Bandwidth tables and Mahimahi traces have no
+ * latency, so their links add 20 ms each way.
+ */
 export function parseTrace(text: string, file: string): ParsedTrace {
   const lines = text.split(/\r\n?|\n/).map((line) => line.replace(DECORATION, ''))
   const contents = lines.map((line) => (HEADER.test(line) ? '' : line.replace(/#.*/, '').trim()))
