@@ -157,14 +157,18 @@ describe.skipIf(!hasLastRelease)('the last release', () => {
     expect((await (await last.start(options)).enter()).room.world.chip.at(0).worth).toBe(5)
   })
 
-  it.each([86_400_000, 'match'] as const)('resumes a journal with a seat for %s, and runs its onLeave', async (ms) => {
-    const { last, options } = await tableWithKick(true, ms)
+  it.each([86_400_000, 'match'] as const)('refuses a journal with a seat for %s, and keeps that seat', async (ms) => {
+    const { today, last, options } = await tableWithKick(true, ms)
     const back = await last.start(options)
-    const { room } = await back.enter()
-    expect([room.world.chip.at(0).worth, room.players.size]).toEqual([5, 2])
-    room.close()
-    await vi.waitFor(() => expect(last.left).toEqual([1, 2]))
+    await expect(back.enter()).rejects.toThrow('It stays as it is')
     await back.server.close()
+
+    const again = await today.start(options)
+    const { room } = await again.enter()
+    expect([room.world.chip.at(0).worth, room.players.size, last.left]).toEqual([5, 2, []])
+    room.close()
+    await vi.waitFor(() => expect(today.left).toEqual([2, 1, 2]))
+    await again.server.close()
     expect((await (await last.start(options)).enter()).room.world.chip.at(0).worth).toBe(5)
   })
 

@@ -116,7 +116,7 @@ beforeAll(async () => {
   portal = await Portal.start()
   game = await newGame('dots')
   await run(game, ['npm', 'install'])
-  await writeFile(join(game, '.env'), `SHOP_KEY=hush-hush\nVITE_TITLE='${TITLE}'\n`)
+  await writeFile(join(game, '.env'), `SHOP_KEY=hush-hush\nVITE_TITLE='${TITLE.replaceAll('$', '\\$')}'\n`)
   await writeFile(
     join(game, 'src/page.ts'),
     `${await read('src/page.ts')}\ndocument.title = import.meta.env.VITE_TITLE`,
