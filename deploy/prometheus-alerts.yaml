@@ -233,6 +233,7 @@ groups:
           summary: "The database of {{ $labels.instance }} is away. Matches continue, but nothing is saved, and players cannot join."
           action: Ask for /readyz with the metrics token. It says why. Do not restart the server, or it loses what is not saved.
 
+      # Each server reports the outbox of the whole database, so take the max of the effect metrics, not their sum.
       - alert: TickmeshEffectsStuck
         # All servers of a database report its outbox, so this fires once for each place.
         expr: max by (job, place) (tickmesh_effects_oldest_seconds) > 300

@@ -15,6 +15,13 @@ export interface RouteContext {
  *     export const routes: Routes = {
  *       'GET /api/players': (_request, { server }) => Response.json({ players: server.stats.players }),
  *     }
+ *
+ * A route runs once the whole body has arrived, and `GET` includes `HEAD`. It sends no CORS headers unless you add them,
+ * and takes no WebSockets. During a drain, routes answer as usual. The server itself answers with:
+ *
+ * - 413 for a body of over 1 MiB, and 429 for an address above `limits.httpRequestsPerSecond`.
+ * - 503 while it starts or closes, while 1,024 routes run, and for the oldest of 128 bodies that are still arriving.
+ * - 503 if the route still runs after 30 s, or 2 s after the server has begun to close. The route is not cancelled.
  */
 export type Routes = Readonly<Record<string, (request: Request, context: RouteContext) => Response | Promise<Response>>>
 

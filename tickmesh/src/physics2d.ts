@@ -81,6 +81,7 @@ export interface Physics2 {
 
 /**
  * Sets up the physics of a 2D game. Call it once, and use the result for all entities that are bodies.
+ * Compiling Rapier briefly takes about 110 MB of a server's memory.
  *
  * ```ts
  * const physics = physics2d({ unitsPerMetre: 100 })

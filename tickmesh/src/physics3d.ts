@@ -83,6 +83,7 @@ export interface Physics3 {
 
 /**
  * Sets up the physics of a 3D game. Call it once, and use the result for all entities that are bodies.
+ * Compiling Rapier briefly takes about 110 MB of a server's memory.
  *
  * ```ts
  * const physics = physics3d({

@@ -106,6 +106,8 @@ export interface Lobby {
   /**
    * Rooms of this client's version that match the filter, in the order of its `sort`: those with the most players first
    * by default. At most 100, unless the filter has another `limit`. A new array after each change.
+   *
+   * With 1,000 rooms or more, changes can arrive up to 10 s late. A smaller `limit` shortens that.
    */
   readonly rooms: readonly LobbyRoom[]
   /** Totals of the whole cluster, whatever the filter. */
@@ -149,7 +151,10 @@ export interface Lobby {
    * room, also in a cluster.
    *
    * It passes over rooms for which `authenticate` refuses a player. On an overloaded server, it retries for 15 s, and
-   * then rejects with NOT_READY.
+   * then rejects with NOT_READY. A shard is overloaded if 10,000 searches wait, or a new one would wait over 5 s. In a
+   * whole cluster, 5,000 can wait for new rooms.
+   *
+   * A party gets seats for all or for none. If even a new room is too small for it, this rejects with ROOM_FULL.
    */
   quickMatch(options?: MatchOptions): Promise<LobbyPlace>
   /**

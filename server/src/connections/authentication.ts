@@ -33,6 +33,9 @@ export interface AuthRequest {
  * Identifies a client. Return plain data, which your server code gets as `player.identity`. To refuse the client,
  * return false, null or undefined, or throw `new NetError('UNAUTHENTICATED', why, remedy)`, whose text is sent to the
  * client. `signal` aborts when the client disconnects or the check takes longer than `limits.handshakeMs`.
+ *
+ * The account's id is the result itself, or its `id`. Without one, kicks follow the client's guest secret, and a client
+ * gets its seat back only with that secret and an equal identity.
  */
 export type Authenticate = (request: AuthRequest, signal: AbortSignal) => unknown
 

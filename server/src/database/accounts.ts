@@ -55,6 +55,7 @@ export interface Accounts extends Leaderboards, CharacterEdits {
    *
    * A character's deliveries run in the order in which they were stored, but none waits for one whose handler throws.
    * They wait while the account is banned. If several games share the character, the first with the handler gets them.
+   * Deleting or pruning the account deletes them, and their ids still count as used.
    */
   deliver<Data>(account: string, name: string, data: Data, options: DeliverOptions): Promise<DeliverResult>
   /** Finds at most 50 accounts: by their id, by a login's id at its provider, or by a name prefix. */

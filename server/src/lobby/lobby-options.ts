@@ -17,7 +17,12 @@ export interface LobbyOptions {
    * an answer that takes longer than 3 s.
    */
   readonly chat?: (line: ChatRequest) => string | false | Promise<string | false>
-  /** Ranked queues by name, for `hall.queue(name)`. Each keeps its ratings in the leaderboard of the same name. */
+  /**
+   * Ranked queues by name, for `hall.queue(name)`. Each keeps its ratings in the leaderboard of the same name.
+   *
+   * Give every shard this option: if the oldest lacks it, the queues make no matches. Up to 3,000 players can wait on
+   * each shard. A cluster considers 10,000 at a time, and the others as those are matched.
+   */
   readonly queues?: Readonly<Record<string, QueueOptions>>
 }
 

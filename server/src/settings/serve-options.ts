@@ -74,6 +74,8 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /**
    * When no client has done anything for this long, in ms, all are disconnected until their next input. 0 means never.
    * The default is three times `ops.sleepAfterMs`.
+   *
+   * Inputs and messages that your client makes by itself count as activity, and so keep the server awake.
    */
   readonly parkAfterMs?: number
   /**
@@ -125,6 +127,11 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
   /**
    * Proxies whose `X-Forwarded-For` header the server trusts: addresses, ranges such as `10.0.0.0/8`, or `loopback`,
    * `linklocal`, `private`. None by default.
+   *
+   * A client's address is the rightmost one in that header that is not a trusted proxy. A proxy must allow 30 s of idle
+   * time. These defaults do: 60 s in AWS's Application Load Balancer, 350 s in its Network Load Balancer, and 4 minutes
+   * in Azure Load Balancer. Azure Application Gateway needs an HTTP health probe. After a reload, nginx keeps its old
+   * workers until their last WebSocket closes, unless you set `worker_shutdown_timeout`.
    */
   readonly trustedProxies?: readonly string[]
   /**
@@ -149,6 +156,10 @@ export interface ServeOptions extends Pick<HostOptions, RoomSetting> {
    * Where the game saves: the path of an SQLite file, a `postgres://` URL, `'env://DATABASE_URL'` for the value of that
    * variable, or `'memory'`, which loses all data when the server stops. A game that saves uses `data/tickmesh.db` by
    * default. Other games have a database only if this is set.
+   *
+   * For a Unix socket, use `postgres:///name`, or name its folder: `postgres://user@/name?host=/cloudsql/instance`. If
+   * you cannot add `sslrootcert` to a URL, name the CA's file in NODE_EXTRA_CA_CERTS. Supabase's direct URL needs IPv6,
+   * and its poolers do not.
    *
    * Bans are kept in the database, too:
    *

@@ -6,6 +6,8 @@ export interface RetentionOptions {
    * Deletes the saved data of guests who were not seen for this many days. Guests stay who are in a match, or have a
    * ban, a removed score, or a place in the top 100 of a leaderboard or past season. So do those whose last visit was
    * stored by Tickmesh 0.6.0 or earlier.
+   *
+   * A guest's pending deliveries are deleted with it. After a `restore`, all guests count as just seen.
    */
   readonly guestDays?: number
   /** Deletes recordings this many days after their end. A long match then continues in a new file each day. */

@@ -727,6 +727,9 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    *
    * The function must always give the same result for an id. If it stops naming a room, the world stays in the database.
    * A running match that becomes persistent never replaces a saved world: that world wakes after the match.
+   *
+   * A draining server waits for the room's players. To stop at once, add `onDrain: (room) => room.close()`. After a crash
+   * without a journal or standby, the effects in the last save run when the room next wakes, perhaps for a second time.
    */
   readonly lasting?: boolean | ((room: string) => boolean)
   /**
