@@ -2,11 +2,12 @@
  * Encodes and decodes control messages as msgpack: all messages except inputs and snapshots. Values are those of JSON,
  * and Uint8Array. As in JSON, properties that are undefined are left out.
  */
-import { check, pack, unpack } from '#msgpack'
+
 import { FULL_TEXTS } from '#texts'
 import { NetError } from '../../errors/error.ts'
 import { usageError } from '../../errors/usage-error.ts'
 import { findUnserializable } from './find-unserializable.ts'
+import { check, pack, unpack } from './msgpack.ts'
 import { CONTROL_LIMITS, type ControlLimits, type Decoded } from './msgpack-validator.ts'
 
 export type { Decoded }

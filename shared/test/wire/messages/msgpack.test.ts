@@ -1,8 +1,6 @@
-import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
-import * as small from '../../../src/wire/messages/msgpack-browser.ts'
-import * as full from '../../../src/wire/messages/msgpack-node.ts'
+import * as codec from '../../../src/wire/messages/msgpack.ts'
 import {
   CONTROL_LIMITS,
   type ControlLimits,
@@ -11,23 +9,7 @@ import {
 } from '../../../src/wire/messages/msgpack-validator.ts'
 import { seeded } from '../seeded.ts'
 
-const codecs = { full, small }
 const forbidden = ['__proto__', 'constructor', 'prototype']
-const jsonLike = fc.letrec((tie) => ({
-  value: fc.oneof(
-    { maxDepth: 5 },
-    fc.constantFrom(null, true, false, -0),
-    fc.integer(),
-    fc.integer({ min: -200, max: 300 }),
-    fc.integer({ min: -70_000, max: 70_000 }),
-    fc.maxSafeInteger(),
-    fc.double(),
-    fc.string({ unit: 'grapheme', maxLength: 60 }),
-    fc.uint8Array({ maxLength: 40 }),
-    fc.array(tie('value'), { maxLength: 20 }),
-    fc.dictionary(fc.string({ maxLength: 40 }), fc.oneof(tie('value'), fc.constant(undefined)), { maxKeys: 20 }),
-  ),
-})).value
 
 /** The decoded value as a text that shows all differences that a program could see: -0, bytes, the order of keys. */
 function seen(decoded: Decoded): string {
@@ -39,18 +21,15 @@ function seen(decoded: Decoded): string {
   })
 }
 
-function bothUnpack(bytes: Uint8Array, limits: ControlLimits): Decoded {
-  const expected = full.unpack(bytes, limits)
-  const actual = small.unpack(bytes, limits)
-  const refusedAlike = !actual.ok && !expected.ok && actual.code === expected.code
-  if (!refusedAlike && seen(actual) !== seen(expected)) {
-    const hex = Buffer.from(bytes).toString('hex')
-    throw new Error(`${hex}: small says ${seen(actual)}, full says ${seen(expected)}`)
-  }
-  return actual
+/** Also checks that msgpackr reads exactly the bytes that the validator accepts. */
+function checkedUnpack(bytes: Uint8Array, limits: ControlLimits): Decoded {
+  const decoded = codec.unpack(bytes, limits)
+  if (decoded.ok !== (codec.check(bytes.slice(), limits) === undefined))
+    throw new Error(`${Buffer.from(bytes).toString('hex')}: the validator and the decoder disagree`)
+  return decoded
 }
 
-const packs = (codec: typeof full, value: unknown): string => {
+const packs = (value: unknown): string => {
   try {
     const bytes = codec.pack(value)
     return codec.check(bytes, SERVER_CONTROL_LIMITS)?.code ?? Buffer.from(bytes).toString('hex')
@@ -59,19 +38,8 @@ const packs = (codec: typeof full, value: unknown): string => {
   }
 }
 
-describe('the small msgpack for browsers and the full one for servers', () => {
-  it('encode values to equal bytes, and decode these to equal values', async () => {
-    await fc.assert(
-      fc.property(jsonLike, (value) => {
-        const packed = packs(small, value)
-        expect(packed).toBe(packs(full, value))
-        if (!/^[A-Z]/.test(packed)) bothUnpack(Uint8Array.from(Buffer.from(packed, 'hex')), SERVER_CONTROL_LIMITS)
-      }),
-      { numRuns: searchRounds(500, 1_500, 5_000), seed: searchSeed(8) },
-    )
-  })
-
-  it('encode to equal bytes around every length and number where the format changes', () => {
+describe('pack and unpack', () => {
+  it('keep values around every length and number where the format changes', () => {
     const edges = [0, 1, 15, 16, 17, 31, 32, 33, 63, 64, 127, 128, 129, 255, 256, 257, 32_767, 32_768, 65_535, 65_536]
     for (const n of edges.slice(0, rounds(16, edges.length))) {
       for (const value of [
@@ -81,14 +49,13 @@ describe('the small msgpack for browsers and the full one for servers', () => {
         new Array(n).fill(1),
         Object.fromEntries(Array.from({ length: n }, (_, index) => [`k${index}`, index])),
       ]) {
-        const bytes = small.pack(value)
-        expect(Buffer.compare(bytes, full.pack(value))).toBe(0)
-        bothUnpack(bytes, { maxBytes: 1e7, maxDepth: 2, maxElements: 200_000, maxStringBytes: 300_000 })
+        const limits = { maxBytes: 1e7, maxDepth: 2, maxElements: 200_000, maxStringBytes: 300_000 }
+        expect(seen(codec.unpack(codec.pack(value), limits))).toBe(seen({ ok: true, value: value === 0 ? 0 : value }))
       }
     }
   })
 
-  it('refuse to encode the same values', () => {
+  it('refuse to encode what is not plain data', () => {
     const cycle: unknown[] = []
     cycle.push(cycle)
     for (const value of [
@@ -97,7 +64,7 @@ describe('the small msgpack for browsers and the full one for servers', () => {
       ...[() => 1, Symbol('x'), cycle],
       ...forbidden.map((key) => JSON.parse(`{"${key}": 1}`) as unknown),
     ]) {
-      for (const codec of Object.values(codecs)) expect(packs(codec, value)).toMatch(/^MALFORMED|^TOO_LARGE/)
+      expect(packs(value)).toMatch(/^MALFORMED|^TOO_LARGE/)
     }
   })
 
@@ -114,19 +81,19 @@ describe('the small msgpack for browsers and the full one for servers', () => {
       ['sword', [new Profile()]],
       ['shield', undefined],
     ])
-    const plain = packs(small, { items: { sword: [{ name: 'Ada' }] } })
-    for (const codec of Object.values(codecs)) expect(packs(codec, { items })).toBe(plain)
+    const plain = packs({ items: { sword: [{ name: 'Ada' }] } })
+    expect(packs({ items })).toBe(plain)
   })
 
-  it('mend halves of emojis alike, in texts that they send and in those that they get', () => {
+  it('mend halves of emojis, in texts that they send and in those that they get', () => {
     for (const half of ['\ud800', '\udc00', '\ud83d', '\udfff\ud800']) {
       for (const value of [half, `${half}y`, { [`x${half}`]: `${'é'.repeat(40)}${half}🚀` }]) {
-        const packed = packs(full, value)
+        const packed = packs(value)
         expect(packed).toMatch(/efbfbd/)
-        expect(packs(small, value)).toBe(packed)
       }
     }
-    const sent = (...bytes: number[]) => seen(bothUnpack(Uint8Array.of(0xa0 + bytes.length, ...bytes), CONTROL_LIMITS))
+    const sent = (...bytes: number[]) =>
+      seen(checkedUnpack(Uint8Array.of(0xa0 + bytes.length, ...bytes), CONTROL_LIMITS))
     expect(sent(0x78, 0xed, 0xa0, 0x80, 0x79)).toBe('"x\ufffdy"')
     expect(sent(0xed, 0xa0, 0xbd, 0xed, 0xb8, 0x80)).toBe('"\ufffd\ufffd"')
     expect(sent(0xed, 0x9f, 0xbf)).toBe('"\ud7ff"')
@@ -135,30 +102,28 @@ describe('the small msgpack for browsers and the full one for servers', () => {
   })
 
   it('return values with memory of their own and with ordinary prototypes', () => {
-    for (const codec of Object.values(codecs)) {
-      const bytes = codec.pack({ a: Uint8Array.of(1, 2), b: [] })
-      const decoded = codec.unpack(bytes, CONTROL_LIMITS)
-      bytes.fill(0)
-      expect(decoded).toStrictEqual({ ok: true, value: { a: Uint8Array.of(1, 2), b: [] } })
-    }
+    const bytes = codec.pack({ a: Uint8Array.of(1, 2), b: [] })
+    const decoded = codec.unpack(bytes, CONTROL_LIMITS)
+    bytes.fill(0)
+    expect(decoded).toStrictEqual({ ok: true, value: { a: Uint8Array.of(1, 2), b: [] } })
   })
 
-  it('decode every type byte, whole or cut short, to equal values or refusals', { tags: ['long'] }, () => {
+  it('decode every type byte, whole or cut short, as the validator predicts', { tags: ['long'] }, () => {
     const random = seeded(6)
     for (let token = 0; token < 256; token++) {
       for (let length = 1; length < rounds(11, 24); length++) {
         for (const fill of [0, 1, 0x20, 0x61, 0x7f, 0x80, 0xa1, 0xff, -1]) {
           const bytes = Uint8Array.from({ length }, () => (fill < 0 ? random() & 255 : fill))
           bytes[0] = token
-          bothUnpack(bytes, CONTROL_LIMITS)
+          checkedUnpack(bytes, CONTROL_LIMITS)
         }
       }
     }
   })
 
-  it('have the same limits', () => {
+  it('keep to the limits', () => {
     const limits = { maxBytes: 40, maxDepth: 3, maxElements: 6, maxStringBytes: 8 }
-    const verdict = (...bytes: number[]) => seen(bothUnpack(Uint8Array.from(bytes), limits))
+    const verdict = (...bytes: number[]) => seen(checkedUnpack(Uint8Array.from(bytes), limits))
     expect(verdict(0x91, 0x91, 0x91, 0xc0)).toBe('[[[null]]]')
     expect(verdict(0x91, 0x91, 0x91, 0x90)).toBe('TOO_LARGE')
     expect(verdict(0x95, 1, 2, 3, 4, 5)).toBe('[1,2,3,4,5]')
@@ -171,7 +136,7 @@ describe('the small msgpack for browsers and the full one for servers', () => {
     expect(verdict(0xce, 0xff, 0xff, 0xff, 0xff)).toBe('4294967295')
   })
 
-  it('agree on mutated, truncated and random input', { tags: ['long'] }, () => {
+  it('agree with the validator on mutated, truncated and random input', { tags: ['long'] }, () => {
     const random = seeded(searchSeed(20_261_123))
     const seeds = [
       { hello: { version: 1, game: 'arena', schema: 0xa91c, name: 'Ann', options: [true, null, -7, 1.5, 2 ** 40] } },
@@ -185,7 +150,7 @@ describe('the small msgpack for browsers and the full one for servers', () => {
         é: -40_000,
       },
       [[[[[1], 2], 3], 'x'.repeat(40)], { a: { b: { c: Uint8Array.of(1, 2, 3) } } }],
-    ].map((value) => full.pack(value))
+    ].map((value) => codec.pack(value))
     const buffer = new Uint8Array(200)
     const runs = searchRounds(10_000, 30_000, 1_000_000)
     let accepted = 0
@@ -200,7 +165,7 @@ describe('the small msgpack for browsers and the full one for servers', () => {
         length = random() % 3 === 0 ? random() % (seed.length + 1) : seed.length
         for (let edits = random() % 4; edits > 0; edits--) buffer[random() % seed.length] = random()
       }
-      if (bothUnpack(buffer.subarray(0, length), CONTROL_LIMITS).ok) accepted++
+      if (checkedUnpack(buffer.subarray(0, length), CONTROL_LIMITS).ok) accepted++
     }
     expect(accepted).toBeGreaterThan(runs * 0.05)
     expect(accepted).toBeLessThan(runs * 0.9)

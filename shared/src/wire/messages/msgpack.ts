@@ -1,16 +1,14 @@
 /**
- * Encodes and decodes control messages in Node, with msgpackr. This file is imported as `#msgpack` everywhere but in
- * browsers, which get `msgpack-browser.ts`. Both must give the same bytes and values, and refuse the same messages.
- * Bytes are checked before msgpackr reads them.
+ * Encodes and decodes control messages with msgpackr. Bytes are checked before msgpackr reads them.
  *
- * Servers do not use the small codec of browsers, because msgpackr is faster, and many more programs have tried it.
+ * In browsers, msgpackr drops a byte order mark (U+FEFF) at the start of a string of over 64 bytes.
  */
 import { Packr, Unpackr } from 'msgpackr'
 import { isSerializable, plainCopy } from './find-unserializable.ts'
 import { type ControlLimits, type Decoded, type Refusal, validateMsgpack } from './msgpack-validator.ts'
 
-// Keep the record extension of msgpackr off. It needs `new Function`, and lets a peer define structures that stay in
-// memory after its message.
+// Keep the record extension of msgpackr off. It needs `new Function`, which a strict Content Security Policy forbids,
+// and lets a peer define structures that stay in memory after its message.
 const packOptions = { useRecords: false, variableMapSize: true, skipValues: [undefined] }
 const packr = new Packr(packOptions)
 const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: true, int64AsType: 'number', copyBuffers: true })
