@@ -174,7 +174,11 @@ export const parts: readonly Part[] = [
       page('manual/routes.md', 'HTTP routes and webhooks', 'an API or a payment webhook beside the page'),
       page('manual/attachments.md', 'Attaching entities', 'parents and children: order, prediction, special cases'),
       page('manual/meshes.md', '3D character controller', 'levels from Blender, stairs, slopes, platforms, and rays'),
-      page('manual/tiled.md', 'Tiled and 2D platformers', 'what `readTiled` reads and returns; walls; what is not supported'),
+      page(
+        'manual/tiled.md',
+        'Tiled and 2D platformers',
+        'what `readTiled` reads and returns; walls; what is not supported',
+      ),
       page('manual/lasting-rooms.md', 'Persistent rooms', 'worlds that are saved in the database'),
       page('manual/levels.md', 'Levels', 'constant data for each room: who reads it, its costs, the next map'),
       page('manual/physics.md', 'Physics', 'all shapes, joints, groups, rays and limits of bodies'),

@@ -96,20 +96,17 @@ describe.skipIf(!hasLastRelease)('a deploy in mid-match', { timeout: 240_000 }, 
     expectWhole(seen, 9)
   })
 
-  it.each(SIGNALS)(
-    'and its rollback keep all of a persistent game without an edition, after %s',
-    async (signal) => {
-      const { deploy, openPages, server, pages } = await upgraded(signal)
-      const [town, duel] = await pages.dig(3)
-      expectWhole([town, duel], 6)
-      await server.stop(signal)
-      pages.close()
-      const old = await deploy(LAST)
-      // The last release converts the match, because the rules have `lasting`, and the journal has each tick's result.
-      expect(await openPages(LAST).look()).toEqual([town, duel])
-      expect(old.output()).not.toContain('the new version of the game cannot continue it')
-    },
-  )
+  it.each(SIGNALS)('and its rollback keep all of a persistent game without an edition, after %s', async (signal) => {
+    const { deploy, openPages, server, pages } = await upgraded(signal)
+    const [town, duel] = await pages.dig(3)
+    expectWhole([town, duel], 6)
+    await server.stop(signal)
+    pages.close()
+    const old = await deploy(LAST)
+    // The last release converts the match, because the rules have `lasting`, and the journal has each tick's result.
+    expect(await openPages(LAST).look()).toEqual([town, duel])
+    expect(old.output()).not.toContain('the new version of the game cannot continue it')
+  })
 
   it.each([
     ['--shards', ['--shards=2']],

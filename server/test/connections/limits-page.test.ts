@@ -54,9 +54,7 @@ const FIXED: readonly Limit[] = [
 
 const PAGES: Readonly<Record<string, readonly Limit[]>> = {
   'manual/limits.md': FIXED.map(([begins, ...rest]) => [`| ${begins}`, ...rest]),
-  'manual/definition.md': [
-    ['| `textField(', 'shared/src/definition/check-collections.ts', 'MAX_TEXT_LENGTH ='],
-  ],
+  'manual/definition.md': [['| `textField(', 'shared/src/definition/check-collections.ts', 'MAX_TEXT_LENGTH =']],
   'manual/hook-timing.md': [
     ['Players wait', 'server/src/room/seats/pending-joins.ts', 'MAX_JOIN_MS =', 1000],
     ['Players wait', 'server/src/room/lifecycle/lifecycle.ts', 'MAX_PREPARATION_MS =', 1000],
