@@ -90,6 +90,7 @@ export interface RunResult extends PlayCounts {
   readonly culprits?: Readonly<Record<string, number>>
   readonly 'lost-welcomes'?: Readonly<Record<string, number>>
   readonly people?: Readonly<Record<string, number>>
+  readonly 'saved-seats'?: Readonly<Record<string, number>>
   readonly growth?: Readonly<Record<string, number>>
   readonly bank?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
@@ -136,6 +137,7 @@ export const COUNTED = [
   'lost-welcomes',
   'growth',
   'people',
+  'saved-seats',
 ] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
@@ -164,6 +166,7 @@ const NOT_QUIET: ReadonlySet<FeatureName> = new Set([
   'payouts',
   'throws',
   'culprits',
+  'saved-seats',
 ])
 const RESTART_MS = 300
 const CALM_MS = 2_500
@@ -246,7 +249,7 @@ class Run {
           trace,
           invariants,
           hasFaults,
-          hasSaves: features.includes('saves'),
+          hasSaves: features.includes('saves') || features.includes('saved-seats'),
           zones: this.zones,
           machines,
           isSpared,
@@ -526,7 +529,7 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes, growth, people] =
+  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes, growth, people, savedSeats] =
     COUNTED.map((name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'])
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
   const databaseFaults = run.databaseFaults?.count ?? 0
@@ -554,6 +557,7 @@ function resultOf(run: Run | SingleRun) {
     ...(culprits && { culprits }),
     ...(growth && { growth }),
     ...(people && { people }),
+    ...(savedSeats && { 'saved-seats': savedSeats }),
     ...(lostWelcomes && { 'lost-welcomes': lostWelcomes }),
   }
 }

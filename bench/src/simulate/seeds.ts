@@ -37,7 +37,9 @@ export function settingsOf(seed: number, { shards, minutes, ...choice }: Choice)
       ...choice,
     }
   const pick = (sizes: readonly number[]) => sizes[seed % sizes.length] ?? 2
-  const isSmall = featuresOf(seed, choice).some((name) => ['versions', 'saves', 'shared-disk'].includes(name))
+  const isSmall = featuresOf(seed, choice).some((name) =>
+    ['versions', 'saves', 'saved-seats', 'shared-disk'].includes(name),
+  )
   const usual = choice.hasAuthority === true ? SHARDS_WITH_AUTHORITY : isSmall ? FEW_SHARDS : SHARDS
   const isLong = choice.hasAuthority === true && seed % LONG.every === 0
   return { seed, shards: shards ?? pick(usual), minutes: minutes ?? (isLong ? LONG.minutes : MINUTES), ...choice }

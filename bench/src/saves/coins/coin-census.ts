@@ -14,7 +14,7 @@ export const READ_ROWS = 'SELECT * FROM tickmesh_saved ORDER BY key'
 
 type Version = Parameters<typeof readWorld>[0]
 interface WithCoins {
-  readonly coin: Iterable<{ readonly number: number }>
+  readonly coin?: Iterable<{ readonly number: number }>
 }
 
 const COINS_EACH = 6
@@ -67,7 +67,7 @@ export class CoinCensus {
 }
 
 export function coinsOn(world: WithCoins): number[] {
-  return [...world.coin].map(({ number }) => number).sort((a, b) => a - b)
+  return [...(world.coin ?? [])].map(({ number }) => number).sort((a, b) => a - b)
 }
 
 export function purseIn(rows: readonly SavedRow[], account: string): Purse {

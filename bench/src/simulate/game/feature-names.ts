@@ -36,12 +36,22 @@ const SHARES = {
   people: 0.5,
   views: 0.5,
   deliveries: 0.5,
+  'waiting-room': 0.3,
 } as const
+/** Of the seeds without `saves`. A room with characters saves no seats, so these two never meet. */
+const SAVED_SEATS_SHARE = 0.3
 
-export type FeatureName = keyof typeof SHARES | 'attachments' | 'shots' | 'boxes' | 'pellets'
+export type FeatureName = keyof typeof SHARES | 'saved-seats' | 'attachments' | 'shots' | 'boxes' | 'pellets'
 export const FEATURES = Object.keys(SHARES) as readonly (keyof typeof SHARES)[]
 /** The last four run only if `--features` names them. */
-export const ALL_FEATURES: readonly FeatureName[] = [...FEATURES, 'attachments', 'shots', 'boxes', 'pellets']
+export const ALL_FEATURES: readonly FeatureName[] = [
+  ...FEATURES,
+  'saved-seats',
+  'attachments',
+  'shots',
+  'boxes',
+  'pellets',
+]
 
 /** With `--bank`, a seed has the first of these, and of its own features only the others. */
 const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {
@@ -77,13 +87,15 @@ export interface FeatureChoice {
 export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   const { features, hasVersions, hasSaves, hasBank = false, isSingle, machines } = choice
   const random = new SeededRandom(hash32(seed, 0xfea7, 0, 0))
-  const drawn = FEATURES.filter((name) => random.next() < SHARES[name])
+  const drawn: FeatureName[] = FEATURES.filter((name) => random.next() < SHARES[name])
+  if (random.next() < SAVED_SEATS_SHARE) drawn.push('saved-seats')
   const chosen = new Set(features ?? drawn.filter((name) => !hasBank || OF_BANK.bySeed.includes(name)))
   if (hasVersions === true) chosen.add('versions')
   if (hasSaves === true) chosen.add('saves')
   if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
   if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
-  if (!chosen.has('saves')) for (const name of ['bank', 'growth', 'deliveries'] as const) chosen.delete(name)
+  if (chosen.has('saves')) chosen.delete('saved-seats')
+  else for (const name of ['bank', 'growth', 'deliveries'] as const) chosen.delete(name)
   return ALL_FEATURES.filter((name) => chosen.has(name))
 }
 

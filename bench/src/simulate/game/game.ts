@@ -32,6 +32,7 @@ import { people } from './features/people.ts'
 import { lasting } from './features/persistent-rooms.ts'
 import { ranked } from './features/ranked.ts'
 import { requests } from './features/requests.ts'
+import { savedSeats } from './features/saved-seats.ts'
 import { saves } from './features/saves.ts'
 import { secrets } from './features/secrets.ts'
 import { shots } from './features/shots.ts'
@@ -44,6 +45,7 @@ import { timers } from './features/timers.ts'
 import { travel } from './features/travel.ts'
 import { versions } from './features/versions.ts'
 import { views } from './features/views.ts'
+import { waitingRoom } from './features/waiting-room.ts'
 import { declarationsOf, type Sim, TICK_RATE } from './schema.ts'
 
 export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]>> = {
@@ -87,6 +89,8 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   people: [people],
   views: [views],
   deliveries: [deliveries],
+  'waiting-room': [waitingRoom],
+  'saved-seats': [savedSeats],
 }
 
 /**

@@ -26,6 +26,7 @@ import {
   timer,
   watchable,
 } from '@tickmesh/shared'
+import { WAITING_ROOM_PLAYER, waitingRoomMessages } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import type { GameShape } from '../../../../shared/src/definition/define-game.ts'
 import { COIN_PARTS } from '../../saves/coins/coin-game.ts'
@@ -193,6 +194,11 @@ const stallsOf = () => ({
   },
 })
 
+const waitingRoomOf = () => ({
+  attributes: { player: { ...WAITING_ROOM_PLAYER } },
+  messages: { toServer: waitingRoomMessages() },
+})
+
 export function declarationsOf(build: Build, hasLevels: boolean) {
   const kept = build.hasMoreRoom ? 2 * KEPT : KEPT
   const plan = { plan: teamOnly(secret()) }
@@ -262,6 +268,8 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
       },
     },
     growth: { attributes: { room: { firstDeed: 0, nextDeed: 0 } } },
+    'saved-seats': { attributes: { room: { seated: [] as string[] } } },
+    'waiting-room': waitingRoomOf(),
     views: { state: stateOf(), messages: { toServer: { confide: { number: count() } } } },
     stalls: stallsOf(),
     watch: { watch: watchable({ maxMsAgo: WATCH_MS }) },

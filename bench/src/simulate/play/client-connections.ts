@@ -148,6 +148,7 @@ export class ClientConnections {
   /** The open connections to each machine. Each entry is the player's end of a connection. */
   readonly #open = new Map<number, Set<ConnectionEnd>>()
   readonly #newest = new Map<number, ConnectionEnd>()
+  readonly #offline = new Set<number>()
 
   constructor(ground: ConnectionGround) {
     this.#ground = ground
@@ -161,6 +162,11 @@ export class ClientConnections {
 
   breakNewest(client: number): void {
     this.#newest.get(client)?.close(BROKEN)
+  }
+
+  setOffline(client: number, isOffline: boolean): void {
+    this.#offline[isOffline ? 'add' : 'delete'](client)
+    if (isOffline) this.breakNewest(client)
   }
 
   /** Adds a player to the network and returns its address there. */
@@ -178,6 +184,7 @@ export class ClientConnections {
         settled = true
         reject(new NetError(code, why, ''))
       }
+      if (this.#offline.has(client)) return fail('CONNECT_FAILED', 'the client is offline.')
       if (machine === undefined)
         return fail('CONNECT_FAILED', `there is no shard at ${url}. Use the URL of a simulated machine.`)
       scheduler.at(scheduler.now() + timeoutMs, () =>

@@ -41,6 +41,8 @@ export interface Visitor {
   stall(ms: number): void
   /** Breaks the connection that it has opened last. */
   breakConnection(): void
+  /** While it is offline, it has no connection, and can open none. */
+  setOffline(isOffline: boolean): void
 }
 
 /** A page checks its world only once in this many frames, because what is wrong stays for seconds. */

@@ -77,7 +77,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
       game: this.gameOf(this.has('versions') ? FULL_BUILD : undefined),
       rules: { ...this.#rules, upgrade: true } as object,
     }))
-    if (this.has('saves') || this.has('ranked') || options.needsDatabase === true)
+    if (this.has('saves') || this.has('saved-seats') || this.has('ranked') || options.needsDatabase === true)
       this.stage.database = new SimDatabase(options.openSqlite, census, options, this.stage.fork())
     const homes = this.has('saves') ? [TOWN] : random.next() < 0.4 ? ['match-1', 'match-2'] : ['match-1']
     if (options.isPlayed) this.rooms.push(...(this.has('saves') ? ROOMS : homes))

@@ -147,6 +147,10 @@ export class SimPlayer implements Visitor {
     this.#ground.lines.breakNewest(this.place)
   }
 
+  setOffline(isOffline: boolean): void {
+    this.#ground.lines.setOffline(this.place, isOffline)
+  }
+
   #newTab(): ClientHost {
     const { time } = this.#stage
     const page = this.#stage.has('versions') ? openTab(() => time.now()) : undefined

@@ -108,7 +108,8 @@ export class SingleRun {
     this.#current = new Container(0, ground, fork())
     this.#spare = new Container(1, ground, fork())
     const machines = [this.#current, this.#spare]
-    if (features.includes('versions')) this.history = new ReleaseHistory(features.includes('saves'))
+    if (features.includes('versions'))
+      this.history = new ReleaseHistory(features.includes('saves') || features.includes('saved-seats'))
     for (const machine of machines) {
       machine.build = this.history?.build
       network.attach(machine)

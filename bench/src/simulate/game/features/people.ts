@@ -9,6 +9,7 @@ import type { MakeFeature } from '../feature.ts'
 import type { Sim } from '../schema.ts'
 import { indexOf } from './core.ts'
 import { isRanked } from './ranked.ts'
+import { SAVED_GRACE_MS, savesSeats } from './saved-seats.ts'
 
 const NEW_TAB_MS = 12_000
 const JUDGE_MS = 3_000
@@ -17,10 +18,11 @@ const PARDON_MS = 2_000
 /** Below the server's, for which the checks of a run wait. */
 const ROOM_GRACE_MS = GRACE_MS - 1_000
 
-const ownGraceOf = (player: Player<Sim>) => (indexOf(player) % 2 === 1 ? ROOM_GRACE_MS - 1_000 : undefined)
-
 export const people: MakeFeature = (stage) => {
   const counts = { newTabs: 0, kicks: 0, refusals: 0 }
+  const graceOf = (room: string) => (savesSeats(stage, room) ? SAVED_GRACE_MS : ROOM_GRACE_MS)
+  const ownGraceOf = (room: string, player: Player<Sim>) =>
+    indexOf(player) % 2 === 1 ? graceOf(room) - 1_000 : undefined
 
   function judge(room: Room<Sim>): void {
     const player = [...room.players.values()][Math.floor(room.random() * room.players.size)]
@@ -43,10 +45,10 @@ export const people: MakeFeature = (stage) => {
   return {
     rules: () => ({
       onCreate(room) {
-        room.setGrace(ROOM_GRACE_MS)
+        room.setGrace(graceOf(room.id))
         if (!isRanked(room.id)) room.scheduleEvery('judge', JUDGE_MS)
       },
-      onJoin: (_room, player) => player.setGrace(ownGraceOf(player)),
+      onJoin: (room, player) => player.setGrace(ownGraceOf(room.id, player)),
       timers: { judge, pardon },
     }),
     ticked({ id, seats, graces }) {
@@ -54,7 +56,7 @@ export const people: MakeFeature = (stage) => {
       if (new Set(seated.map(({ who }) => accountOf(who.identity))).size < seated.length)
         stage.accuse('account has two seats', id)
       for (const player of seated) {
-        const [ms, expected] = [graces.of(player.id), ownGraceOf(player.forRules as Player<Sim>) ?? ROOM_GRACE_MS]
+        const [ms, expected] = [graces.of(player.id), ownGraceOf(id, player.forRules as Player<Sim>) ?? graceOf(id)]
         if (ms !== expected) stage.accuse('grace period lost', `${id} ${player.id}: ${ms} ms, instead of ${expected}`)
       }
     },

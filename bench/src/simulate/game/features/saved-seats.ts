@@ -1,0 +1,92 @@
+/**
+ * The rooms are persistent, have no characters, and keep seats for an hour. The attribute `seated` lists the players
+ * between their `onJoin` and their `onLeave`, so it is undone, saved and lost together with them. This must hold:
+ *
+ * - Each seat gets exactly one `onLeave`, or is still in its room at the end. The only exceptions are an `onLeave` that
+ *   throws, and a room that wakes from a save in which the player had not played yet.
+ * - When all players go offline at the end, their rooms sleep. Each player then gets its own seat back, and its hero.
+ */
+import type { Room } from '@tickmesh/server'
+import { comesTrue } from '../../pass-time.ts'
+import { differs, type MakeFeature } from '../feature.ts'
+import type { FeatureContext } from '../feature-context.ts'
+import type { Sim } from '../schema.ts'
+import { isRanked } from './ranked.ts'
+
+export const SAVED_GRACE_MS = 3_600_000
+/** A room sleeps when all its players have been away for two minutes. A migration starts that time again. */
+const SLEEP_MS = 150_000
+const MAX_MIGRATIONS = 3
+const LOOK_MS = 500
+
+export const savesSeats = (stage: FeatureContext, room: string): boolean => stage.has('saved-seats') && !isRanked(room)
+
+const idsIn = ({ players }: Room<Sim>) => [...players.values()].map(({ id }) => id)
+
+export const savedSeats: MakeFeature = (stage) => {
+  const counts = { leaves: 0, wokenSeats: 0, sleptSeats: 0 }
+  /** For each player: the last tick in which its seat could not be saved yet. */
+  const unplayedTicks = new Map<string, number>()
+  const unsaved = new Set<string>()
+  let beganMs = 0
+  const rooms = () => stage.running().filter(({ id }) => savesSeats(stage, id))
+  const pages = () => stage.pages().filter(({ room }) => savesSeats(stage, room.id))
+  const seats = () =>
+    pages().map(({ account, id, room }) => [account, id, room.seat, room.debug.server.hero.ownedBy(room.seat)?.id])
+
+  return {
+    rules: () => ({
+      lasting: (id) => savesSeats(stage, id),
+      onCreate(room) {
+        if (savesSeats(stage, room.id)) room.setGrace(SAVED_GRACE_MS)
+      },
+      onJoin(room, { id }) {
+        if (room.attributes.seated.includes(id)) stage.accuse('seat joined twice', `${room.id} ${id}`)
+        room.attributes.seated.push(id)
+      },
+      onLeave(room, { id }) {
+        const { seated } = room.attributes
+        if (!seated.includes(id)) return stage.accuse('seat left twice', `${room.id} ${id}`)
+        seated.splice(seated.indexOf(id), 1)
+        counts.leaves++
+      },
+      onRestore(room) {
+        if (!stage.matches.isWaking(room.id)) return
+        counts.wokenSeats += room.players.size
+        const savedTick = room.tick - 1
+        for (const id of room.attributes.seated)
+          if (!idsIn(room).includes(id) && savedTick <= (unplayedTicks.get(id) ?? 0)) unsaved.add(id)
+      },
+    }),
+    began() {
+      beganMs = stage.time.now()
+    },
+    ticked({ seats, match }) {
+      for (const { id, input } of seats.players) if (!input.hasPlayed) unplayedTicks.set(id, match.tick)
+    },
+    whatIsWrong: () =>
+      rooms().flatMap((room) => {
+        const present = idsIn(room)
+        const isExcused = (id: string) => !present.includes(id) && (unsaved.has(id) || stage.failures.unpaid.has(id))
+        const owed = room.attributes.seated.filter((id) => !isExcused(id))
+        return differs(`the list of seats without an onLeave in ${room.id}`, owed.sort(), present.sort())
+      }),
+    async tryLast({ recover }) {
+      const before = seats()
+      // The client gives up its reconnect, and the player joins again.
+      for (const { id } of pages()) stage.dismissed.add(id)
+      for (const player of stage.players) player.setOffline(true)
+      beganMs = stage.time.now()
+      const isDecided = () => rooms().length === 0 || stage.time.now() > beganMs + SLEEP_MS
+      await comesTrue(stage.time, (1 + MAX_MIGRATIONS) * SLEEP_MS, isDecided, LOOK_MS)
+      if (rooms().length > 0) return stage.accuse('room with saved seats stays awake', `${rooms().map(({ id }) => id)}`)
+      for (const player of stage.players) player.setOffline(false)
+      await recover()
+      counts.sleptSeats += before.length
+      const after = seats().filter(([account]) => before.some(([other]) => other === account))
+      for (const what of differs('the list of seats after the sleep', after, before))
+        stage.accuse('saved seat lost', what)
+    },
+    counts: () => ({ ...counts, unplayedSeats: unsaved.size }),
+  }
+}
