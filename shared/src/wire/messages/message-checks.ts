@@ -1,4 +1,10 @@
-/** Small checks with which message parsers validate properties. None of them throws. */
+/**
+ * Small checks with which message parsers validate properties. None of them throws.
+ *
+ * We do not use valibot, because a client can send `msg` in every tick. Version 1.6 takes 880 ns and allocates 1,370
+ * bytes for it, where `parseClientMessage` takes 65 ns and 90 bytes. For the messages that `take` reads, valibot needs
+ * 1.3 to 2.6 times the CPU time, and it would add 2 kB (gzip) to every client.
+ */
 import { FULL_TEXTS } from '#texts'
 
 export type Parsed<Message> =

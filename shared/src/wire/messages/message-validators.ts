@@ -5,6 +5,10 @@
  *     readPlace(value)  // a copy with only the declared fields, or undefined
  *
  * One wrong field makes the whole message invalid. Unknown fields are left out, so newer versions may add some.
+ *
+ * We do not use valibot, because each tick of a room with a standby passes through here twice. Version 1.6 takes three
+ * times the CPU time, and allocates 1,900 bytes for `records` and 2,100 for `held`, where this takes 340 and 150. It
+ * also reads a whole list before it checks the length: 23 MB of garbage to refuse 200,000 items.
  */
 import { isRecord } from './message-checks.ts'
 
