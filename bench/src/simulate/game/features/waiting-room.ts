@@ -1,6 +1,8 @@
 /**
  * The rules have a waiting room, whose players press their ready buttons. A room never has two hosts, or two players with
- * one name. After the faults, it has exactly one host.
+ * one name. While a player is connected, it has exactly one host.
+ *
+ * A hook that throws also undoes the host's succession. So with `culprits`, a missing host counts only after the faults.
  */
 import type { Rules } from '@tickmesh/server'
 import { withWaitingRoom } from 'tickmesh'
@@ -16,8 +18,11 @@ export const waitingRoom: MakeFeature = (stage) => ({
     if (!page.isSpectator) page.every(READY_MS, () => page.room.send('ready', { on: true }))
   },
   ticked({ id, forRules }) {
-    const players = [...forRules.players.values()].map(({ attributes }) => attributes)
-    if (players.filter(({ isHost }) => isHost).length > 1) stage.accuse('room has two hosts', id)
+    const all = [...forRules.players.values()]
+    const players = all.map(({ attributes }) => attributes)
+    const hosts = [...all, ...forRules.joining].filter(({ attributes }) => attributes.isHost).length
+    const needsHost = all.some(({ connected }) => connected) && !stage.has('culprits')
+    if (hosts > 1 || (hosts === 0 && needsHost)) stage.accuse('room has not one host', `${id} has ${hosts}`)
     if (new Set(players.map(({ name }) => name)).size < players.length) stage.accuse('two players have one name', id)
   },
   whatIsWrong: () =>
