@@ -1,6 +1,14 @@
 /** Hooks for the lobby: rooms, people, the party and chat. */
 import { autoReload, type Lobby, type LobbyOptions, lobby, type Regions } from '@tickmesh/client'
-import type { Game, LobbyLine, LobbyParty, LobbyPerson, LobbyRoom, NetError, Shape } from '@tickmesh/shared'
+import {
+  type Game,
+  type LobbyLine,
+  type LobbyParty,
+  type LobbyPerson,
+  type LobbyRoom,
+  NetError,
+  type Shape,
+} from '@tickmesh/shared'
 import { useEffect } from 'react'
 import { useConnection } from './use-connection.ts'
 import { useExternalValue } from './use-external-value.ts'
@@ -21,7 +29,10 @@ export interface JoinedLobby {
   /** Undefined while `state` is `'joining'` or `'closed'`. */
   readonly lobby: Lobby | undefined
   readonly error: NetError | undefined
-  /** True if the server is stopping or full. `error` says why. The client retries for 15 s (`options.timeoutMs`). */
+  /**
+   * True while the client retries. `error` says why. It retries for about two minutes if the server is down, and for
+   * 15 s (`options.timeoutMs`) if it is stopping or full.
+   */
   readonly isRetrying: boolean
   /** True if a new version of the game is available. Offer the player a reload, or set `reloadWhen`. */
   readonly isOutdated: boolean
@@ -35,6 +46,9 @@ export interface JoinedLobby {
   /** Reconnects, for example after an error. */
   joinAgain(): void
 }
+
+const ATTEMPTS = 60
+const PAUSE_MS = 2000
 
 /**
  * Connects to the lobby while the component is mounted. Reconnects when the URLs, `options.name`, `options.region` or
@@ -59,7 +73,7 @@ export function useLobby<S extends Shape>(
     game.schemaHash,
   ])
   const [now, joinAgain] = useConnection(key, {
-    open(signal, onRetry) {
+    async open(signal, onRetry) {
       const asked: LobbyOptions = {
         ...options,
         onRetry(error) {
@@ -68,7 +82,17 @@ export function useLobby<S extends Shape>(
         },
         signal,
       }
-      return typeof target === 'function' ? target(asked) : lobby(game, target, asked)
+      for (let attempt = 1; ; attempt++) {
+        try {
+          return await (typeof target === 'function' ? target(asked) : lobby(game, target, asked))
+        } catch (error) {
+          const isDown = error instanceof NetError && error.code === 'CONNECT_FAILED'
+          if (!isDown || signal.aborted || attempt === ATTEMPTS) throw error
+          asked.onRetry?.(error)
+          await new Promise((resolve) => setTimeout(resolve, PAUSE_MS * (0.5 + Math.random())))
+          if (signal.aborted) throw error
+        }
+      }
     },
     close: (visit: Lobby) => visit.close(),
   })
