@@ -49,7 +49,7 @@ export const game = defineGame({
   messages: { toServer: { ...waitingRoomMessages(), say: { text: text(80) } } },
   attributes: {
     // Not messages, because who comes later reads them, too.
-    room: { chat: [] as ChatLine[] },
+    room: { chat: [] as ChatLine[], podium: [] as { seat: number; name: string; points: number; place: number }[] },
     player: { ...WAITING_ROOM_PLAYER, isBot: false, points: 0, wins: 0 },
   },
   entities: {
@@ -78,7 +78,8 @@ export const game = defineGame({
         if (animal.isOut) return
         run(animal, input.move, input.dash > 0, stage.round === 'ice', ctx.dt)
         const distance = Math.sqrt(animal.x * animal.x + animal.y * animal.y)
-        if (stage.round === 'ice') {
+        // The hedge stays while the round is announced.
+        if (stage.round === 'ice' && stage.left <= PLAY) {
           if (distance <= stage.radius) return
           animal.isOut = true
           ctx.emit('splash', { x: animal.x, y: animal.y })

@@ -16,6 +16,7 @@ export function Entrance({ hall }: { readonly hall: Hall }) {
         ))}
       </div>
       <h1>Party!</h1>
+      {hall.place && <p>You are invited to the room {hall.place.room}.</p>}
       <div className="name">
         <input {...name.props} aria-label="Your name" placeholder="Your name" maxLength={12} />
         {name.text !== hall.name && (

@@ -30,6 +30,7 @@ export function Party({ place, name, onLeave }: PartyProps) {
   // Says when the page reconnects and when the room is full. Loads a new version between two games.
   useStatusLine(joined, { reloadWhen: () => round === 'waiting' })
   const left = useView(room, 0, ({ stage }) => Math.ceil([...stage][0]?.left ?? 0))
+  const isOut = useView(room, false, (view, { own }) => view.animal.ownedBy(own)?.isOut === true)
   const isPlaying = round === 'coins' || round === 'bomb' || round === 'ice'
 
   useEffect(() => {
@@ -60,6 +61,7 @@ export function Party({ place, name, onLeave }: PartyProps) {
     <main className={`party ${isPlaying ? 'playing' : ''}`}>
       <Meadow room={room} round={round} />
       <Headline round={round} left={left} />
+      {isOut && <p className="headline watching">You play in the next match</p>}
       {round === 'podium' && <Podium room={room} />}
       <Panel room={room} isWaiting={round === 'waiting'} onLeave={onLeave} />
     </main>
@@ -164,15 +166,14 @@ function Invite() {
 }
 
 function Podium({ room }: { readonly room: Room }) {
-  const players = usePlayers(room)
-  const best = [...players].sort((a, b) => b.attributes.points - a.attributes.points).slice(0, 3)
+  const { podium } = useAttributes(room)
   return (
     <div className="winners">
-      {best.map(({ seat, attributes }, place) => (
-        <div key={seat} className={`place${place + 1}`}>
+      {podium.map(({ seat, name, points, place }) => (
+        <div key={seat} className={`place${place}`}>
           <AnimalFace seat={seat} />
-          <span>{attributes.name}</span>
-          <b>{attributes.points}</b>
+          <span>{name}</span>
+          <b>{points}</b>
         </div>
       ))}
     </div>

@@ -73,9 +73,14 @@ function startRound(room: Room, round: Stage['round']): void {
     animal.teleported()
   }
   if (round !== 'podium') return
+  // The result is recorded, so that it stays when players leave. Equal points share a place.
   const players = [...room.players.values()]
-  const most = Math.max(...players.map(({ attributes }) => attributes.points))
-  for (const { attributes } of players) if (attributes.points === most) attributes.wins++
+  const results = players.map(({ seat, attributes }) => {
+    const place = 1 + players.filter((other) => other.attributes.points > attributes.points).length
+    if (place === 1) attributes.wins++
+    return { seat, name: attributes.name, points: attributes.points, place }
+  })
+  room.attributes.podium = results.filter(({ place }) => place <= 3)
 }
 
 /** Animals start in a ring. */
