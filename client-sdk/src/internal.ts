@@ -20,6 +20,7 @@ export {
   GameMessageEncoder,
   undeclared,
 } from './session/game-message-encoder.ts'
+export { retryJoin } from './session/rejoin.ts'
 export { ReliableSendQueue } from './session/reliable-send-queue.ts'
 export { RoomAttributes } from './session/room-attributes.ts'
 export type { PlayTarget } from './travel-follower.ts'

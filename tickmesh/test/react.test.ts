@@ -497,6 +497,19 @@ describe('useLobby and useChat', () => {
     hall.unmount()
   })
 
+  it.for([
+    ['CONNECT_FAILED', 'open', 2],
+    ['TIMED_OUT', 'open', 2],
+    ['UNAUTHENTICATED', 'closed', 1],
+  ] as const)('retry only if that can help: after %s', async ([code, state, attempts]) => {
+    const enter = vi.fn(async () => new FakeLobby() as unknown as Lobby)
+    enter.mockRejectedValueOnce(new NetError(code, 'No.', ''))
+    const onRetry = vi.fn()
+    const hall = await show(() => useLobby(game, enter, { onRetry }), {})
+    await soon(() => hall.now).toMatchObject({ state, isRetrying: false })
+    expect([enter.mock.calls.length, onRetry.mock.calls.length]).toEqual([attempts, attempts - 1])
+  })
+
   it('show the rooms and lines as they change, and leave with the component', async () => {
     const names: unknown[] = []
     const visit = new FakeLobby()

@@ -1,14 +1,7 @@
 /** Hooks for the lobby: rooms, people, the party and chat. */
 import { autoReload, type Lobby, type LobbyOptions, lobby, type Regions } from '@tickmesh/client'
-import {
-  type Game,
-  type LobbyLine,
-  type LobbyParty,
-  type LobbyPerson,
-  type LobbyRoom,
-  NetError,
-  type Shape,
-} from '@tickmesh/shared'
+import { realHost, retryJoin } from '@tickmesh/client/internal'
+import type { Game, LobbyLine, LobbyParty, LobbyPerson, LobbyRoom, NetError, Shape } from '@tickmesh/shared'
 import { useEffect } from 'react'
 import { useConnection } from './use-connection.ts'
 import { useExternalValue } from './use-external-value.ts'
@@ -29,10 +22,7 @@ export interface JoinedLobby {
   /** Undefined while `state` is `'joining'` or `'closed'`. */
   readonly lobby: Lobby | undefined
   readonly error: NetError | undefined
-  /**
-   * True while the client retries. `error` says why. It retries for about two minutes if the server is down, and for
-   * 15 s (`options.timeoutMs`) if it is stopping or full.
-   */
+  /** True while the server is down, restarting or full. `error` says why. The client retries for two minutes. */
   readonly isRetrying: boolean
   /** True if a new version of the game is available. Offer the player a reload, or set `reloadWhen`. */
   readonly isOutdated: boolean
@@ -46,9 +36,6 @@ export interface JoinedLobby {
   /** Reconnects, for example after an error. */
   joinAgain(): void
 }
-
-const ATTEMPTS = 60
-const PAUSE_MS = 2000
 
 /**
  * Connects to the lobby while the component is mounted. Reconnects when the URLs, `options.name`, `options.region` or
@@ -73,26 +60,20 @@ export function useLobby<S extends Shape>(
     game.schemaHash,
   ])
   const [now, joinAgain] = useConnection(key, {
-    async open(signal, onRetry) {
-      const asked: LobbyOptions = {
+    open(signal, onRetry) {
+      const asked = {
         ...options,
-        onRetry(error) {
+        onRetry(error: NetError) {
           onRetry(error)
           options.onRetry?.(error)
         },
         signal,
       }
-      for (let attempt = 1; ; attempt++) {
-        try {
-          return await (typeof target === 'function' ? target(asked) : lobby(game, target, asked))
-        } catch (error) {
-          const isDown = error instanceof NetError && error.code === 'CONNECT_FAILED'
-          if (!isDown || signal.aborted || attempt === ATTEMPTS) throw error
-          asked.onRetry?.(error)
-          await new Promise((resolve) => setTimeout(resolve, PAUSE_MS * (0.5 + Math.random())))
-          if (signal.aborted) throw error
-        }
+      const connect = () => {
+        signal.throwIfAborted()
+        return typeof target === 'function' ? target(asked) : lobby(game, target, asked)
       }
+      return retryJoin(realHost(), connect, { signal, onRetry: asked.onRetry })
     },
     close: (visit: Lobby) => visit.close(),
   })
