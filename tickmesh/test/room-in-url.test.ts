@@ -53,6 +53,13 @@ it('can keep the room in a parameter of the address', async () => {
   await expect.poll(() => page.now?.place).toBeUndefined()
 })
 
+it.for(['.', '!', ').', '...', ','])('ignores "%s" at the end of a link', (end) => {
+  new Tab(`https://party.example/#E4MESK${end}`)
+  expect(roomAddress().place?.room).toBe('E4MESK')
+  new Tab(`https://party.example/?room=den${end}`)
+  expect(roomAddress({ parameter: 'room' }).place?.room).toBe('den')
+})
+
 it('ignores addresses that cannot be a room, and refuses to go there', async () => {
   new Tab('https://party.example/#/a%20b')
   const page = await show()

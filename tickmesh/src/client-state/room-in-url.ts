@@ -114,7 +114,9 @@ interface Named {
 
 function nameNow(parameter: string | undefined): string {
   const { hash, searchParams } = new URL(location.href)
-  return parameter === undefined ? hash.slice(1) : (searchParams.get(parameter) ?? '')
+  const name = parameter === undefined ? hash.slice(1) : (searchParams.get(parameter) ?? '')
+  // A link in a message often takes along the punctuation after it, which no room id has.
+  return name.replace(/[.,;:!?)\]']+$/, '')
 }
 
 function placeOf(name: string, url: string | Regions): LobbyPlace | undefined {
