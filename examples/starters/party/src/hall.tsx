@@ -25,28 +25,37 @@ export function Entrance({ hall }: { readonly hall: Hall }) {
           </button>
         )}
       </div>
-      {hall.name !== '' && <Rooms hall={hall} />}
+      {hall.name !== '' && <Rooms hall={hall} saveName={name.submit} />}
     </main>
   )
 }
 
-function Rooms({ hall }: { readonly hall: Hall }) {
-  const { rooms, error } = useLobby(game, SERVER, {
-    name: hall.name,
+function Rooms({ hall, saveName }: { readonly hall: Hall; readonly saveName: () => void }) {
+  const { rooms, error, isRetrying, joinAgain } = useLobby(game, SERVER, {
     lists: ['rooms'],
     filter: { openFirst: true },
     reloadWhen: 'now',
   })
+  const create = () => {
+    saveName()
+    hall.create()
+  }
   return (
     <>
-      <button type="button" onClick={() => hall.create({ attributes: { private: false } })}>
+      <button type="button" onClick={create}>
         New room
       </button>
-      {(error ?? hall.error) && <p>The rooms are not available right now.</p>}
+      {hall.error && !error && <p>That did not work. Try again.</p>}
+      {error && <p>The rooms are not available right now.</p>}
+      {error && !isRetrying && (
+        <button type="button" className="quiet" onClick={joinAgain}>
+          Try again
+        </button>
+      )}
       <ul>
         {rooms.map(({ id, attributes }) => (
           <li key={id}>
-            <a className="button quiet" href={`#${id}`}>
+            <a className="button quiet" href={`#${id}`} onClick={saveName}>
               {id} <small>{attributes.people}</small>
             </a>
           </li>

@@ -26,12 +26,12 @@ export function Party({ place, name, onLeave }: PartyProps) {
     sample: () => ({ move: hands.current?.move ?? still }),
   })
   const { room } = joined
-  const round = useView(room, 'waiting', ({ stage }) => [...stage][0]?.round ?? 'waiting')
-  // Says when the page reconnects and when the room is full. Loads a new version between two games.
-  useStatusLine(joined, { reloadWhen: () => round === 'waiting' })
+  const round = useView(room, undefined, ({ stage }) => [...stage][0]?.round)
   const left = useView(room, 0, ({ stage }) => Math.ceil([...stage][0]?.left ?? 0))
   const isOut = useView(room, false, (view, { own }) => view.animal.ownedBy(own)?.isOut === true)
   const isPlaying = round === 'coins' || round === 'bomb' || round === 'ice'
+  // Says when the page reconnects and when the room is full. Loads a new version between two games.
+  useStatusLine(joined, { reloadWhen: () => !isPlaying && round !== 'podium' })
 
   useEffect(() => {
     if (room === undefined) return
@@ -47,10 +47,10 @@ export function Party({ place, name, onLeave }: PartyProps) {
   }, [room, isPlaying])
   useEffect(() => {
     if (round === 'podium') sounds.podium()
-    else if (round !== 'waiting') sounds.round()
-  }, [round])
+    else if (isPlaying) sounds.round()
+  }, [round, isPlaying])
 
-  if (room === undefined) {
+  if (room === undefined || round === undefined) {
     return (
       <main className="hall">
         <OtherRooms onLeave={onLeave} />
@@ -62,6 +62,7 @@ export function Party({ place, name, onLeave }: PartyProps) {
       <Meadow room={room} round={round} />
       <Headline round={round} left={left} />
       {isOut && <p className="headline watching">You play in the next match</p>}
+      {joined.isNewPlayer && <p className="headline briefly">You lost your seat, and start again</p>}
       {round === 'podium' && <Podium room={room} />}
       <Panel room={room} isWaiting={round === 'waiting'} onLeave={onLeave} />
     </main>
@@ -134,20 +135,20 @@ function Panel({ room, isWaiting, onLeave }: PanelProps) {
             <Invite />
           </div>
           <div className="chat">
-            {chat.map(({ id, from, text }) => (
+            {[...chat].reverse().map(({ id, from, text }) => (
               <p key={id}>
                 <b>{from}</b> {text}
               </p>
             ))}
-            <input
-              {...line.props}
-              aria-label="Chat"
-              placeholder="Say something"
-              maxLength={80}
-              autoComplete="off"
-              enterKeyHint="send"
-            />
           </div>
+          <input
+            {...line.props}
+            aria-label="Chat"
+            placeholder="Say something"
+            maxLength={80}
+            autoComplete="off"
+            enterKeyHint="send"
+          />
           <OtherRooms onLeave={onLeave} />
         </>
       )}

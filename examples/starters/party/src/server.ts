@@ -19,7 +19,8 @@ const rounds = defineRules(game, {
   onJoin(room, player) {
     player.attributes.isBot = player.isBot
     // Who comes while the ice melts waits in the water.
-    const isOut = room.world.stage.at(0).round === 'ice'
+    const { round, left } = room.world.stage.at(0)
+    const isOut = round === 'ice' && left <= PLAY
     room.spawn('animal', { owner: player.seat, ...placeOf(player.seat), isOut })
     listPeople(room)
   },
@@ -55,7 +56,8 @@ export const rules = withWaitingRoom(rounds, {
 function listPeople(room: Room): void {
   const people = [...room.players.values()].filter(({ isBot, hasLeft }) => !isBot && !hasLeft)
   const names = people.map(({ attributes }) => attributes.name)
-  room.list({ attributes: { people: names.join(', ').slice(0, 120) } })
+  // A room with a code is in no list, unless the rules say `private: false`.
+  room.list({ attributes: { private: false, people: names.join(', ').slice(0, 120) } })
 }
 
 function score(room: Room, { owner }: Animal, points: number): void {
@@ -67,6 +69,8 @@ function startRound(room: Room, round: Stage['round']): void {
   const stage = room.world.stage.at(0)
   const left = round === 'waiting' ? 0 : round === 'podium' ? 9 : INTRO + PLAY
   Object.assign(stage, { round, left, radius: MEADOW, bomb: NO_ENTITY, fuse: 0 })
+  // A player whose phone sleeps keeps the seat and the points until the match is over.
+  room.setGrace(round === 'waiting' ? undefined : 'match')
   for (const coin of [...room.world.coin]) room.despawn(coin)
   for (const animal of room.world.animal) {
     Object.assign(animal, { ...placeOf(animal.owner), vx: 0, vy: 0, isOut: false })

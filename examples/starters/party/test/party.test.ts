@@ -50,6 +50,41 @@ test('who runs off the ice is out', async () => {
   expect(ann.state('animal').map(({ isOut }) => isOut)).toEqual([true, false])
 })
 
+test('no one is out while the ice round is announced', async () => {
+  const match = testMatch(game, rules)
+  const ann = await match.join()
+  Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 23 })
+  await match.join()
+  ann.hold({ move: { x: 1, y: 0 } })
+  await match.run(2000)
+  expect(match.state('animal').map(({ isOut }) => isOut)).toEqual([false, false])
+})
+
+test('equal points share a place, and the podium stays when a winner leaves', async () => {
+  const match = testMatch(game, rules)
+  const [ann, bob] = [await match.join(), await match.join(), await match.join()]
+  for (const player of match.room.players.values()) player.attributes.points = player.seat <= bob.seat ? 5 : 1
+  Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 0.02 })
+  await match.until(() => roundOf(match) === 'podium')
+  ann.leave()
+  await match.run(300)
+  expect(bob.room.attributes.podium.map(({ place }) => place)).toEqual([1, 1, 3])
+  expect(bob.attributes.wins).toBe(1)
+})
+
+test('a player who is away keeps the seat until the match is over', async () => {
+  const match = testMatch(game, rules, { server: { graceMs: 200 } })
+  const [ann, bob] = [await match.join(), await match.join()]
+  for (const player of [ann, bob]) player.send('ready', { on: true })
+  await match.until(() => roundOf(match) === 'coins')
+  bob.disconnect()
+  await match.run(1000)
+  expect(match.room.players.size).toBe(2)
+  Object.assign(match.room.world.stage.at(0), { round: 'podium', left: 0.02 })
+  await match.run(1000)
+  expect(match.room.players.size).toBe(1)
+})
+
 test('who comes later reads the newest lines, too', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join({ options: { name: 'Ann' } })
