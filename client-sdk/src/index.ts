@@ -25,6 +25,7 @@ export {
   type ReloadState,
   type ReloadWhen,
 } from './page/auto-reload.ts'
+export { type PlayerTexts, playerText } from './page/player-text.ts'
 export { placeBeforeReload } from './page/reload-storage.ts'
 export { type FollowedRoom, type StatusLine, type StatusLineOptions, statusLine } from './page/status-line.ts'
 export type { StatusTexts } from './page/status-texts.ts'

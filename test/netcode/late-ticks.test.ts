@@ -111,7 +111,9 @@ it('a room ends at the last tick, and its world wakes at the first, with its tim
   old.schedule('ring', 2_000)
   old.spawn('pawn', { x: 7 })
   await lab.run(2_000)
-  expect(reasons).toEqual([{ code: 'ROOM_CLOSED', message: expect.stringMatching(/which is the most\. Join again/) }])
+  expect(reasons).toEqual([
+    { code: 'ROOM_CLOSED', message: expect.stringMatching(/as long as a room can\. Join again/) },
+  ])
   const page = await join()
   await lab.run(3_000)
   expect([...page.debug.server.pawn].map(({ x }) => x)).toEqual([7, 150])

@@ -214,6 +214,10 @@ it('a newer server migrates the data, and an older one refuses it and leaves it 
   const older = savingLab(hero, memory)
   await expect(older.join('ann')).rejects.toThrow('it has version 1')
   await older.lab.run(3_000)
+  older.lab.host.close()
+  await expect(savingLab(hero, memory, 5_000, false).join('ann')).rejects.toThrow(
+    'Your saved data cannot be loaded. It',
+  )
   expect(saved('ann')).toEqual({ cents: 700, level: 1 })
 })
 

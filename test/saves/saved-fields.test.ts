@@ -203,8 +203,9 @@ it.each(
 
 it('a refused player keeps its data, others play, and a migration lets it in', async () => {
   const game = knights(NARROWED['an unknown name in a list'])
-  const { join, database, stop } = knightsLab(declared, withAnn(RICH), game)
-  await expect(join('ann')).rejects.toThrow('knight.bag cannot hold "gem"')
+  const { join, database, stop, lines } = knightsLab(declared, withAnn(RICH), game)
+  await expect(join('ann')).rejects.toThrow('Your saved data cannot be loaded')
+  expect(lines.find(({ event }) => event === 'character-refused')?.message).toContain('knight.bag cannot hold "gem"')
   await join('bob')
   await stop()
   expect(storedRow(database, 'ann')).toEqual({ version: 0, data: JSON.stringify(RICH) })

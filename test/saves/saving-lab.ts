@@ -12,6 +12,7 @@ export function savingLab(
   character: Pick<Character<object>, 'definition'> = hero,
   earlier?: MemoryStore,
   roomIdleMs = 5_000,
+  development = true,
 ) {
   const database = { isAway: false, losesAnswers: false }
   const tapDatabase = (memory: Store): Store => ({
@@ -33,6 +34,7 @@ export function savingLab(
     rules,
     log,
     roomIdleMs,
+    development,
     database: earlier,
     tapDatabase,
     authenticate: ({ auth }) => auth,

@@ -65,7 +65,7 @@ export interface JoinOptions<S extends Shape> {
    * `timeoutMs`.
    */
   readonly retryMs?: number
-  /** Called when an attempt has failed and another one follows. Show the player `error.text`. */
+  /** Called when an attempt has failed and another one follows. Show the player `playerText(error)`. */
   readonly onRetry?: (error: NetError) => void
   /**
    * The transport. `'auto'` joins by WebSocket, and switches to WebRTC in the background if the server offers it, and

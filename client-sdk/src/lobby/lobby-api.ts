@@ -40,7 +40,7 @@ export interface LobbyOptions {
    * answer that they are stopping or full. If none can be reached, it rejects with CONNECT_FAILED at once.
    */
   readonly timeoutMs?: number
-  /** Called when the first connection has failed and another attempt follows. Show the player `error.message`. */
+  /** Called when the first connection has failed and another attempt follows. Show the player `playerText(error)`. */
   readonly onRetry?: (error: NetError) => void
 }
 

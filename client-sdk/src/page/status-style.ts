@@ -1,6 +1,7 @@
 /**
  * How the status line looks. The page's own style can move it: `tickmesh-status { top: auto; bottom: 10% }`. With the
- * class `soon`, short waits stay unnoticed. A comment within the string would be part of every build.
+ * class `soon`, short waits stay unnoticed. On a phone, the line is lower, because a HUD fills the top from side to side.
+ * A comment within the string would be part of every build.
  */
 export const STATUS_STYLE = `
 :host {
@@ -25,6 +26,7 @@ export const STATUS_STYLE = `
   translate: -50%;
   pointer-events: none;
 }
+@media (max-width: 600px) { :host { top: 25%; } }
 :host([hidden]), [hidden] { display: none; }
 :host(.soon) { animation: appear 0.2s 0.5s backwards; }
 :host(.briefly) { animation: appear 0.5s 8s reverse forwards; }

@@ -64,17 +64,18 @@ export const ENGLISH: StatusTexts = {
 }
 
 /** What players read for an error, or undefined if there is no text for it. `message` is what the server says. */
-export function problemText(texts: StatusTexts, code: NetErrorCode, message: string): string | undefined {
+export function problemText(texts: Partial<StatusTexts>, code: NetErrorCode, message: string): string | undefined {
   if (code === 'REPLACED' && message.includes(ACCOUNT_ERASED)) return texts.erased
   return code === 'ROOM_FULL' && message.includes(ROOM_OF_OTHER_VERSION) ? texts.otherVersion : texts[code]
 }
 
 /** The game or an operator can give these codes a message for players. All other messages are for developers. */
-const FOR_PLAYERS: readonly NetErrorCode[] = ['JOIN_REFUSED', 'UNAUTHENTICATED', 'ROOM_CLOSED']
+const FOR_PLAYERS: readonly NetErrorCode[] = ['JOIN_REFUSED', 'UNAUTHENTICATED', 'ROOM_CLOSED', 'REQUEST_REFUSED']
 
 /** What a player reads who is out of the room. */
-export function endText(texts: StatusTexts, code: NetErrorCode, message: string): string {
+export function endText(texts: Partial<StatusTexts>, code: NetErrorCode, message: string): string {
   if (code === 'KICKED') return texts.KICKED ?? (`${texts.kicked ?? ''} ${message}`.trim() || KICKED)
-  const fallback = FOR_PLAYERS.includes(code) ? message : (texts.disconnected ?? 'You are not in the game right now.')
+  const fallback =
+    (FOR_PLAYERS.includes(code) && message) || (texts.disconnected ?? 'You are not in the game right now.')
   return problemText(texts, code, message) ?? fallback
 }

@@ -189,7 +189,7 @@ export class AdmissionChecks {
       throw new NetError(
         'UNAUTHENTICATED',
         'this server accepts only players with a ticket.',
-        'Get a ticket, and pass it to join().',
+        'Get a ticket, and join again.',
       )
     }
     return this.who.isNeeded ? run() : { room }

@@ -135,5 +135,9 @@ export function guestIdOf({ guest }: Credentials): string | undefined {
 function refuseIfLoggedOut({ isGuest }: Identity, ticket: Ticket | undefined): void {
   const holder: Partial<Identity> = ticket?.identity ?? {}
   if (!isGuest || holder.isGuest !== false) return
-  throw new NetError('UNAUTHENTICATED', 'this seat is reserved for a player who has logged in.', 'Join with `auth`.')
+  throw new NetError(
+    'UNAUTHENTICATED',
+    'this seat is reserved for a player who has logged in.',
+    'Log in, and join again.',
+  )
 }

@@ -78,13 +78,14 @@ export type NetErrorCode =
   /**
    * `onJoin` rejected the player or
    * [was interrupted and may have taken its fee](docs/manual/joining.md#a-join-counts-once), the player is banned, the
-   * party is full or does not exist, or the server does not allow spectators or the requested delay. Show the message,
-   * which gives the reason.
+   * party is full or does not exist, or the server does not allow spectators or the requested delay: see its option
+   * `spectators`. Show the message, which gives the reason.
    */
   | 'JOIN_REFUSED'
   /**
    * `authenticate` rejected the player, the [login](docs/manual/accounts.md#logins) is invalid, or a required ticket
-   * or login is missing. Join with a new `auth` token or ticket.
+   * or login is missing. Join with a new `auth` token or ticket. Characters and ranked matches also need an account:
+   * the identity, or its `id`, must be a number, or a string of 1 to 200 characters.
    */
   | 'UNAUTHENTICATED'
   /**

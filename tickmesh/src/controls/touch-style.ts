@@ -61,7 +61,7 @@ button {
   overflow: hidden;
   color: var(--colour);
   font: 700 min(14px, calc(var(--size) * 1.25 / var(--letters))) / 1.1 system-ui, sans-serif;
-  text-shadow: 0 1px 2px rgb(0 0 0 / 0.7);
+  text-shadow: 0 0 2px #000, 0 0 3px #000, 0 1px 2px #000;
   pointer-events: auto;
   touch-action: none;
 }

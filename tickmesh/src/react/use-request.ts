@@ -20,7 +20,8 @@ const NOT_ASKED: RequestState<never> = { isWaiting: false, answer: undefined, er
  * `ask` in this room.
  *
  *     const buy = useRequest(room, 'buy')
- *     return <button disabled={buy.isWaiting} onClick={() => buy.ask({ item: 7 })}>{buy.error?.text ?? 'Buy'}</button>
+ *     const label = buy.error ? playerText(buy.error) : 'Buy'
+ *     return <button disabled={buy.isWaiting} onClick={() => buy.ask({ item: 7 })}>{label}</button>
  */
 export function useRequest<S extends Shape, Name extends RequestName<S>>(
   room: Room<S> | undefined,

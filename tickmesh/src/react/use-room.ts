@@ -53,7 +53,7 @@ const RETRY_MS = 120_000
  *     function Match({ name }: { name: string }) {
  *       const { room, error, joinAgain } = useRoom(game, '/tickmesh', { options: { name } })
  *       const players = usePlayers(room)
- *       if (error) return <button onClick={joinAgain}>{error.text} Try again</button>
+ *       if (error) return <button onClick={joinAgain}>{playerText(error)}</button>
  *       return <ul>{players.map((player) => <li key={player.seat}>{player.attributes.name}</li>)}</ul>
  *     }
  *

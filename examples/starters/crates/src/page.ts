@@ -48,6 +48,7 @@ const options = {
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
   sample,
 }
+document.getElementById('loading')?.remove()
 // A page on another host, such as a portal, is built with VITE_SERVER_URL=wss://game.example.com.
 const server = import.meta.env.VITE_SERVER_URL || 'tickmesh'
 keepPlaying(game, server, options, play)

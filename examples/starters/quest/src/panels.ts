@@ -1,6 +1,6 @@
 /** The panels that come and go: shop, stairs, leaderboard, invitations and party. Their buttons make requests to the rules. */
-import { NetError, NO_ENTITY } from 'tickmesh'
-import { entityObjects, type FrameInfo } from 'tickmesh/client'
+import { NO_ENTITY } from 'tickmesh'
+import { entityObjects, type FrameInfo, playerText } from 'tickmesh/client'
 import { playSound } from 'tickmesh/sound'
 import { element, fillBar, make, write } from './elements.ts'
 import { ITEMS, WARES, worthOf } from './items.ts'
@@ -85,7 +85,10 @@ export function onClick(button: HTMLButtonElement, ask: () => Promise<string>): 
     button.disabled = true
     ask().then(
       (text) => end(text, 'coin'),
-      (error) => end(error instanceof NetError ? error.text : String(error), 'click'),
+      (error) => {
+        console.info(error)
+        end(playerText(error), 'click')
+      },
     )
   }
 }

@@ -1,9 +1,10 @@
 /** The first screen: a name, and a new room or a friend's code. */
 import { useState } from 'react'
+import { playerText } from 'tickmesh/client'
 import { type Hall, useTextInput } from 'tickmesh/react'
 import { Skyline } from './pictures.tsx'
 
-const PROBLEMS: Readonly<Record<string, string>> = {
+const PROBLEMS = {
   ROOM_NOT_FOUND: 'No room has this code. Check it, and try again.',
   ROOM_FULL: 'This room is full.',
 }
@@ -18,7 +19,7 @@ export function Entrance({ hall }: { readonly hall: Hall }) {
     go()
   }
   const code = useTextInput((text) => withName(() => hall.find(text)), '')
-  const problem = hall.error && (PROBLEMS[hall.error.code] ?? 'We cannot reach the village. Try again in a moment.')
+  const problem = hall.error && playerText(hall.error, PROBLEMS)
   return (
     <main className="entrance night">
       <header className="sky">

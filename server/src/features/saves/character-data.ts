@@ -36,12 +36,17 @@ export interface LoadedCharacter extends CharacterData {
   readonly rounded: readonly string[]
 }
 
+/** What a player reads in production about a character or world that cannot be loaded. The log has the cause. */
+export function notLoaded(what: string): NetError {
+  return new NetError('JOIN_REFUSED', `${what} cannot be loaded.`, "It stays as it is. Tell the game's operators.")
+}
+
 /** Why a player cannot play with its character. */
 export class CharacterRefusal extends NetError {
   readonly why: string
 
   constructor(why: string) {
-    super('JOIN_REFUSED', `your saved data cannot be loaded: ${why}.`, "It stays as it is. Tell the game's operators.")
+    super('JOIN_REFUSED', `your saved data cannot be loaded: ${why}.`, 'It stays as it is.')
     this.why = why
   }
 }

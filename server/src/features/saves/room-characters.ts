@@ -18,9 +18,11 @@ import { hasScores } from '../../store/leaderboard-cache.ts'
 import { CharacterCopies } from './character-copies.ts'
 import {
   type CharacterData,
+  CharacterRefusal,
   characterKey,
   type Definition,
   nameAtJoin,
+  notLoaded,
   packChange,
   unpackCharacter,
   type Values,
@@ -35,6 +37,7 @@ import type { SavedField } from './saved-fields.ts'
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'holdingsOf' | 'warn'> {
   readonly onJoinFailed?: ((identity: unknown) => void) | undefined
   readonly room: string
+  readonly development: boolean
   readonly match: Match
   readonly hooks: Pick<HookRunner, 'lateCalls' | 'rules'>
   readonly fields: readonly SavedField[]
@@ -58,8 +61,7 @@ const REPLACED: CloseReason = {
 }
 const NO_ACCOUNT: CloseReason = {
   code: 'UNAUTHENTICATED',
-  message:
-    'This game saves its players, but you have no account. The identity, or its `id`, must be a number, or a string of 1 to 200 characters.',
+  message: 'This game saves its players, but you have no account. Log in, and join again.',
 }
 const NOT_LOADED: CloseReason = { code: 'ROOM_LOST', message: 'The game saves its players from now on. Join again.' }
 
@@ -150,7 +152,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
           run.add({ key, hold })
           log(refusedLine(key, player, error))
           this.#parts.onJoinFailed?.(identity)
-          failed(error instanceof NetError ? error : new NetError('INTERNAL', 'the game has an error.', ''))
+          if (error instanceof CharacterRefusal && !this.#parts.development) failed(notLoaded('Your saved data'))
+          else failed(error instanceof NetError ? error : new NetError('INTERNAL', 'the game has an error.', ''))
         }
       },
     })

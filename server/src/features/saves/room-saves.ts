@@ -112,6 +112,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       rules.character &&
       new RoomCharacters(rules.character.definition, {
         room: options.id,
+        development: options.development,
         match,
         hooks: parts.hooks,
         fields,

@@ -12,6 +12,7 @@ import type { Seats } from '../../room/seats/seats.ts'
 import { databaseUnavailable, type Store } from '../../store/store-api.ts'
 import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
 import type { SpectatorFeed } from '../spectators/spectator-feed.ts'
+import { notLoaded } from './character-data.ts'
 import { livesElsewhere } from './home-region.ts'
 import type { PersistentWorld } from './persistent-world.ts'
 import type { SaveRowLoader } from './save-row-loader.ts'
@@ -132,7 +133,7 @@ export class WorldLoader {
     } catch (error) {
       if (!(error instanceof NetError) || error.code !== 'JOIN_REFUSED') throw error
       log({ level: 'error', event: 'world-refused', message: `${error.text} ${remedy}`, room })
-      this.#refuse(error.reason, clock.nowMs())
+      this.#refuse((development ? error : notLoaded("This room's saved world")).reason, clock.nowMs())
       return false
     }
     // Ticks repeat after a crash. With the new seed, their random numbers and the ids of their effects do not.

@@ -47,8 +47,7 @@ const RETURN_MS = 10_000
 
 const TOO_OLD: CloseReason = {
   code: 'JOIN_REFUSED',
-  message:
-    'the lists, texts and grids of this room change too fast to keep them for your delay. Choose a shorter delay.',
+  message: 'this room changes too fast for your delay. Choose a shorter delay.',
 }
 
 /** The room runs no more ticks. */

@@ -55,11 +55,10 @@ export function spectatorLimits(given: Partial<SpectatorLimits> | undefined): Sp
 /** Throws JOIN_REFUSED if the server allows no spectators, or not with this delay. */
 export function checkDelay(limits: SpectatorLimits | undefined, delayMs: number): asserts limits is SpectatorLimits {
   if (limits === undefined) {
-    const remedy = 'Join as a player. To allow spectators, set the option `spectators` of `serve`.'
-    throw new NetError('JOIN_REFUSED', 'this server does not allow spectators.', remedy)
+    throw new NetError('JOIN_REFUSED', 'this server does not allow spectators.', 'Join as a player.')
   }
   const { minDelayMs, maxDelayMs } = limits
   if (delayMs >= minDelayMs && delayMs <= maxDelayMs) return
   const problem = `a delay of ${delayMs} ms cannot be chosen here.`
-  throw new NetError('JOIN_REFUSED', problem, `Choose a \`delayMs\` from ${minDelayMs} to ${maxDelayMs}.`)
+  throw new NetError('JOIN_REFUSED', problem, `Choose one from ${minDelayMs} to ${maxDelayMs} ms.`)
 }

@@ -67,12 +67,7 @@ export class QueuedClients {
     const { identity, name, version } = client.about
     const account = accountOf(identity) ?? ''
     const pool = { ...this.#queueFor(client, queue).pool, version }
-    if (!isStorableName(account))
-      throw new NetError(
-        'UNAUTHENTICATED',
-        'a ranked match needs an account, but your identity has no `id`.',
-        'Log in.',
-      )
+    if (!isStorableName(account)) throw new NetError('UNAUTHENTICATED', 'a ranked match needs an account.', 'Log in.')
     this.#drop(this.#waiters.get(client), replaced())
     if (this.#waiters.size >= MAX_WAITERS)
       throw new NetError('NOT_READY', 'the queue is full.', 'Try again in a minute.')

@@ -43,7 +43,7 @@ const NOBODY_LEFT: CloseReason = {
 export const LAST_TICK = 2 ** 31 - 2 ** 21
 const OUT_OF_TICKS: CloseReason = {
   code: 'ROOM_CLOSED',
-  message: `The room has run ${LAST_TICK} ticks, which is the most. Join again.`,
+  message: 'The room has run for as long as a room can. Join again.',
 }
 
 /**

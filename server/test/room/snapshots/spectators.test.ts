@@ -50,9 +50,7 @@ describe('joining as a spectator', () => {
     const server = served(undefined)
     server.join()
     const client = watch(server, 0)
-    expect(refusalOf(client)).toBe(
-      'JOIN_REFUSED: this server does not allow spectators. Join as a player. To allow spectators, set the option `spectators` of `serve`.',
-    )
+    expect(refusalOf(client)).toBe('JOIN_REFUSED: this server does not allow spectators. Join as a player.')
     expect(client.closed?.code).toBe('JOIN_REFUSED')
   })
 
@@ -61,7 +59,7 @@ describe('joining as a spectator', () => {
     server.join()
     for (const delayMs of [0, 999, 5_001]) {
       expect(refusalOf(watch(server, delayMs))).toBe(
-        `JOIN_REFUSED: a delay of ${delayMs} ms cannot be chosen here. Choose a \`delayMs\` from 1000 to 5000.`,
+        `JOIN_REFUSED: a delay of ${delayMs} ms cannot be chosen here. Choose one from 1000 to 5000 ms.`,
       )
     }
     for (const delayMs of [1_000, 2_345.6, 5_000]) expect(watch(server, delayMs).welcome?.seat).toBe(0)
