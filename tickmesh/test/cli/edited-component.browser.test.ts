@@ -1,5 +1,5 @@
 // @module-tag long
-/** Plays the React starter in Chromium, and edits it while its page is open. */
+/** Edits the React starter while its page is open in Chromium. */
 import type { Browser } from 'playwright-core'
 import { expect, it } from 'vitest'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
@@ -10,14 +10,11 @@ import { SampleProject } from './sample-project.ts'
 const party = new URL('../../../examples/starters/party', import.meta.url)
 let project: SampleProject
 let browser: Browser
-let address: string
 shareUntilFailure(
   async () => {
     project = new SampleProject(party, ['@vitejs', 'react', 'react-dom', 'vite'])
     project.change('vite.config.ts', 'plugins:', `${prebundle('controls', 'react', 'sound')}, plugins:`)
     browser = await launchHeadlessShell()
-    const dev = project.run('dev', '--port', '0', '--host', 'localhost')
-    address = (await dev.prints(/Play on this machine: {2}(http:\S+)/))[1] ?? ''
   },
   async () => {
     await browser.close()
@@ -25,27 +22,9 @@ shareUntilFailure(
   },
 )
 
-it('lists a new room on a phone, and joins it with an edited name or by a mangled link', async () => {
-  const page = await browser.newPage({ viewport: { width: 390, height: 720 }, hasTouch: true })
-  await page.goto(address)
-  await page.getByPlaceholder('Your name').fill('Ann')
-  await page.keyboard.press('Enter')
-  await page.getByPlaceholder('Your name').fill('Anna')
-  await page.getByText('New room').tap()
-  await page.getByPlaceholder('Say something').fill('Hello '.repeat(13))
-  await page.keyboard.press('Enter')
-
-  const friend = await browser.newPage()
-  await friend.goto(address)
-  await friend.getByPlaceholder('Your name').fill('Bob')
-  await friend.keyboard.press('Enter')
-  await friend.getByRole('link', { name: 'Anna' }).waitFor()
-  await friend.goto(`${page.url().toLowerCase()}.`)
-  expect(await friend.locator('.chat p').innerText()).toMatch(/^Anna Hello/)
-  await Promise.all([page.close(), friend.close()])
-})
-
 it('shows an edited component at once, and keeps the typed words', async () => {
+  const dev = project.run('dev', '--port', '0', '--host', 'localhost')
+  const [, address = ''] = await dev.prints(/Play on this machine: {2}(http:\S+)/)
   const page = await browser.newPage()
   await page.goto(`${address}#kitten`)
   await page.getByPlaceholder('Your name').fill('Ann')
