@@ -44,6 +44,17 @@ it('a persistent room sleeps with its seats, and gives each back to its account'
   expect(calls).toEqual(['join 1', 'join 2', 'back 2'])
 })
 
+it('a player who is saved before it has played leaves when the room wakes after a crash', LONG, async () => {
+  const database = new MemoryStore(() => 0)
+  const onJoin = (room) => void room.save()
+  const rules = { lasting: true, onCreate: (room) => room.setGrace(DAY_MS), onJoin }
+  const before = cardTable(rules, { database, network: { rttMs: 2_000 } })
+  await before.match.join({ guest: 'ann' })
+  const { calls, sit, match } = cardTable(rules, { database: before.match.database })
+  await sit('bob')
+  expect([calls, match.room.players.size]).toEqual([['leave 1'], 1])
+})
+
 it('a stranger who wakes the room gets no saved seat', LONG, async () => {
   const { match, sit } = await sleepingTable()
   await expect(match.join({ guest: 'cy' })).rejects.toMatchObject({ code: 'ROOM_FULL' })

@@ -58,12 +58,14 @@ export class ServerRoom extends CoreRoom {
     const parts = { ...this.core, rules, seats, backup, output, held, feed, handle, options, dismiss }
     features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
-    const saves = features.add(states.add(options.saves?.forRoom(parts)))
-    features.add(saves?.characters)
+    const saves = states.add(options.saves?.forRoom(parts))
     // A room with characters frees them when it sleeps, so it cannot keep their seats.
     const savesSeats = saves?.isWaking === true && saves.characters === undefined
     const savedSeats = savesSeats ? new SavedSeats({ ...parts, teams: this.seating.teams, run: saves.run }) : undefined
+    // The seats come first, so that a save which begins in a tick has that tick's seats.
     features.add(states.add(savedSeats))
+    features.add(saves)
+    features.add(saves?.characters)
     features.add(this.core.answers?.owned)
     states.add(saves?.characters?.copies)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))

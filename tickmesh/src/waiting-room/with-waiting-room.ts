@@ -96,6 +96,8 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
     messages: {
       ...rules.messages,
       ready(room, player, { on }) {
+        // An `onLeave` that throws undoes the host's succession, too.
+        fillHost(room, player)
         if (!options.isWaiting(room)) return
         player.attributes.isReady = on
         return startIfReady(room)

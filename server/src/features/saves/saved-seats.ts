@@ -46,7 +46,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
   }
 
   keeps(player: ServerPlayer): boolean {
-    return this.#rows.get(player.seat)?.who.id === player.id && isStaying(player)
+    return this.#rows.get(player.seat)?.who.id === player.id && this.#graceOf(player) !== 0
   }
 
   /** Bots do not count. */
@@ -75,22 +75,28 @@ export class SavedSeats implements RoomFeature, StateOwner {
     for (let i = 0; i < seats.players.length; i++) {
       const player = seats.players[i] as ServerPlayer
       const row = this.#rows.get(player.seat)
-      if (!this.#isSaved(player)) {
-        if (row?.who.id === player.id) this.#rows.delete(player.seat)
-      } else if (row === undefined ? mayAdd : !this.#isCurrent(row, player)) this.#save(player)
+      if (row?.who.id === player.id ? !this.#isCurrent(row, player) : mayAdd && this.#needsRow(player))
+        this.#save(player)
     }
   }
 
-  #isSaved(player: ServerPlayer): boolean {
-    const { id, seated, input, who } = player
-    if (!seated || !input.hasPlayed || who.isBot === true || !isStaying(player)) return false
-    return (this.#parts.graces.setByRules(id) ?? 0) > 0
+  #needsRow({ id, seated, who }: ServerPlayer): boolean {
+    return seated && who.isBot !== true && (this.#parts.graces.setByRules(id) ?? 0) > 0
+  }
+
+  /**
+   * A row lasts from `onJoin` to `onLeave`, because a save may have what the first did, and lack the second. With 0, a wake
+   * only runs that `onLeave`: for a client that never played, and for a player who is about to leave.
+   */
+  #graceOf(player: ServerPlayer): number | undefined {
+    const isKept = player.input.hasPlayed && isStaying(player) && this.#needsRow(player)
+    return isKept ? this.#parts.graces.ofPlayers.get(player.id)?.ms : 0
   }
 
   #isCurrent(row: SavedSeat, player: ServerPlayer): boolean {
     const { teams, graces } = this.#parts
-    if (row.who.id !== player.id || row.attributes !== player.attributes.now) return false
-    if (row.team !== savedTeam(teams.of(player)) || row.graceMs !== graces.ofPlayers.get(player.id)?.ms) return false
+    if (row.attributes !== player.attributes.now) return false
+    if (row.team !== savedTeam(teams.of(player)) || row.graceMs !== this.#graceOf(player)) return false
     return row.roomGraceMs === graces.ofRoom.get(0)?.ms && (row.awaySinceMs !== undefined) === player.away
   }
 
@@ -105,7 +111,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
       who: known?.who ?? whoIs(player, options.log),
       attributes: player.attributes.now,
       team: savedTeam(teams.of(player)),
-      graceMs: graces.ofPlayers.get(id)?.ms,
+      graceMs: this.#graceOf(player),
       roomGraceMs: graces.ofRoom.get(0)?.ms,
       awaySinceMs: away ? (known?.awaySinceMs ?? this.#wallMs - awayMs) : undefined,
       joinedMs: known?.joinedMs ?? this.#joinedMs.get(player),
@@ -126,8 +132,9 @@ export class SavedSeats implements RoomFeature, StateOwner {
     for (const player of this.#parts.seats.players) {
       const row = this.#rows.get(player.seat)
       if (row?.who.id !== player.id) continue
-      if (!isStaying(player)) this.#rows.delete(row.seat)
-      else this.#rows.set({ ...row, attributes: player.attributes.now, awaySinceMs: row.awaySinceMs ?? this.#wallMs })
+      const now = { attributes: player.attributes.now, graceMs: this.#graceOf(player) }
+      if (this.keeps(player)) this.#rows.set({ ...row, ...now, awaySinceMs: row.awaySinceMs ?? this.#wallMs })
+      else this.#rows.delete(row.seat)
     }
   }
 
@@ -163,7 +170,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
   }
 
   woke(): void {
-    if (this.#rows.size === 0) return
+    if (this.#rows.size + this.#waiting.length === 0) return
     // A player whose time is over must not get its seat back.
     this.#parts.seats.reportConnections()
     for (const { connection } of this.#waiting.splice(0)) connection.client.admitAgain?.()

@@ -2,8 +2,8 @@
  * The rooms are persistent, have no characters, and keep seats for an hour. The attribute `seated` lists the players
  * between their `onJoin` and their `onLeave`, so it is undone, saved and lost together with them. This must hold:
  *
- * - Each seat gets exactly one `onLeave`, or is still in its room at the end. The only exceptions are an `onLeave` that
- *   throws, and a room that wakes from a save in which the player had not played yet.
+ * - Each seat gets exactly one `onLeave`, or is still in its room at the end. The only exception is an `onLeave` that
+ *   throws.
  * - When all players go offline at the end, their rooms sleep. Each player then gets its own seat back, and its hero.
  */
 import type { Room } from '@tickmesh/server'
@@ -25,9 +25,6 @@ const idsIn = ({ players }: Room<Sim>) => [...players.values()].map(({ id }) => 
 
 export const savedSeats: MakeFeature = (stage) => {
   const counts = { leaves: 0, wokenSeats: 0, sleptSeats: 0 }
-  /** For each player: the last tick in which its seat could not be saved yet. */
-  const unplayedTicks = new Map<string, number>()
-  const unsaved = new Set<string>()
   let beganMs = 0
   const rooms = () => stage.running().filter(({ id }) => savesSeats(stage, id))
   const pages = () => stage.pages().filter(({ room }) => savesSeats(stage, room.id))
@@ -51,23 +48,16 @@ export const savedSeats: MakeFeature = (stage) => {
         counts.leaves++
       },
       onRestore(room) {
-        if (!stage.matches.isWaking(room.id)) return
-        counts.wokenSeats += room.players.size
-        const savedTick = room.tick - 1
-        for (const id of room.attributes.seated)
-          if (!idsIn(room).includes(id) && savedTick <= (unplayedTicks.get(id) ?? 0)) unsaved.add(id)
+        if (stage.matches.isWaking(room.id)) counts.wokenSeats += room.players.size
       },
     }),
     began() {
       beganMs = stage.time.now()
     },
-    ticked({ seats, match }) {
-      for (const { id, input } of seats.players) if (!input.hasPlayed) unplayedTicks.set(id, match.tick)
-    },
     whatIsWrong: () =>
       rooms().flatMap((room) => {
         const present = idsIn(room)
-        const isExcused = (id: string) => !present.includes(id) && (unsaved.has(id) || stage.failures.unpaid.has(id))
+        const isExcused = (id: string) => !present.includes(id) && stage.failures.unpaid.has(id)
         const owed = room.attributes.seated.filter((id) => !isExcused(id))
         return differs(`the list of seats without an onLeave in ${room.id}`, owed.sort(), present.sort())
       }),
@@ -87,6 +77,6 @@ export const savedSeats: MakeFeature = (stage) => {
       for (const what of differs('the list of seats after the sleep', after, before))
         stage.accuse('saved seat lost', what)
     },
-    counts: () => ({ ...counts, unplayedSeats: unsaved.size }),
+    counts: () => ({ ...counts }),
   }
 }
