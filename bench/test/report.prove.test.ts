@@ -1,4 +1,3 @@
-// @module-tag long
 /** Tests the HTML report as text: it is one file, names missed targets, and escapes its data. */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'

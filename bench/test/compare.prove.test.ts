@@ -1,4 +1,3 @@
-// @module-tag long
 /** Tests how two bench results are compared, and which old result files are refused. */
 import { stripVTControlCharacters } from 'node:util'
 import { NetError } from '@tickmesh/shared'
