@@ -25,6 +25,7 @@ const idsIn = ({ players }: Room<Sim>) => [...players.values()].map(({ id }) => 
 
 export const savedSeats: MakeFeature = (stage) => {
   const counts = { leaves: 0, wokenSeats: 0, sleptSeats: 0 }
+  const lostMatches = new Map<string, number>()
   let beganMs = 0
   const rooms = () => stage.running().filter(({ id }) => savesSeats(stage, id))
   const pages = () => stage.pages().filter(({ room }) => savesSeats(stage, room.id))
@@ -48,7 +49,12 @@ export const savedSeats: MakeFeature = (stage) => {
         counts.leaves++
       },
       onRestore(room) {
-        if (stage.matches.isWaking(room.id)) counts.wokenSeats += room.players.size
+        if (!stage.matches.isWaking(room.id)) return
+        counts.wokenSeats += room.players.size
+        // A lost match goes back to its last save, and its players get their seats as they were then.
+        const lost = stage.matches.all.filter((match) => match.room === room.id && match.over === 'lost').length
+        if (lost > (lostMatches.get(room.id) ?? 0)) for (const player of stage.players) player.setBack(room.id)
+        lostMatches.set(room.id, lost)
       },
     }),
     began() {
