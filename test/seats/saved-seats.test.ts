@@ -1,5 +1,5 @@
 import { encodeControl, runToCompletion, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
-import { int, ownerOnly } from 'tickmesh'
+import { int, ownerOnly, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { accountsFor } from '../../server/src/database/accounts.ts'
 import { makePatch } from '../../server/src/features/saves/byte-patch.ts'
@@ -53,6 +53,26 @@ it('a player who is saved before it has played leaves when the room wakes after 
   const { calls, sit, match } = cardTable(rules, { database: before.match.database })
   await sit('bob')
   expect([calls, match.room.players.size]).toEqual([['leave 1'], 1])
+})
+
+it.each([3, 140])('a woken seat counts on from its %d presses, and repeats none', LONG, async (presses) => {
+  const card = { fields: { value: int(0, 999) }, step: (own, { draw }) => void (own.value += Number(draw)) }
+  const game = cardGame({ input: { draw: press() }, entities: { card } })
+  const { match, sit } = cardTable({ lasting: true, onCreate: (room) => room.setGrace(DAY_MS) }, {}, game)
+  async function draw(client, times) {
+    for (let n = 0; n < times; n++) {
+      client.press('draw')
+      await match.run(200)
+    }
+    await match.run(1_000)
+    return client.own('card').value
+  }
+  const ann = await sit('ann')
+  expect(await draw(ann, presses)).toBe(11 + presses)
+  ann.disconnect()
+  await match.run(150_000)
+  expect(() => match.room).toThrow('has no room')
+  expect(await draw(await sit('ann'), 1)).toBe(12 + presses)
 })
 
 it('a stranger who wakes the room gets no saved seat', LONG, async () => {

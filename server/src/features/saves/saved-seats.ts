@@ -8,6 +8,7 @@ import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
+import { continuePresses } from '../../room/match/seat-presence.ts'
 import type { GracePeriods } from '../../room/players/grace-periods.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { PlayerTeams } from '../../room/players/player-team.ts'
@@ -189,6 +190,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const pass = options.makeToken(session, () => player)
     const player: ServerPlayer = seats.restore(seat, { ...who, pass }, session, { reason: SLEPT, untilMs, sinceTick })
     this.#joinedMs.set(player, row.joinedMs)
+    continuePresses(match.sim, player)
     if (isErased !== true) player.attributes.adopt(attributes)
     teams.enter(player, team)
   }
