@@ -47,7 +47,7 @@ class ConnectionEnd implements Link {
   #delivered = 0
   readonly #network: SimulatedNetwork
   readonly #time: Scheduler
-  readonly #from: number
+  readonly from: number
   readonly #to: number
   readonly #here: Deliver
   readonly #onSend: ConnectionGround['onSend']
@@ -56,7 +56,7 @@ class ConnectionEnd implements Link {
     this.#onSend = onSend
     this.#network = network
     this.#time = time
-    this.#from = from
+    this.from = from
     this.#to = to
     this.#here = here
   }
@@ -86,7 +86,7 @@ class ConnectionEnd implements Link {
     const { peer } = this
     const place = this.#sent++
     this.#network.stream(
-      this.#from,
+      this.from,
       this.#to,
       () => {
         this.bufferedBytes -= copy.length
@@ -104,7 +104,7 @@ class ConnectionEnd implements Link {
     const { peer } = this
     this.#end(reason)
     this.#network.stream(
-      this.#from,
+      this.from,
       this.#to,
       () => peer?.endsBy(reason),
       () => {},
@@ -115,7 +115,7 @@ class ConnectionEnd implements Link {
   peerDied(): void {
     this.#network.stream(
       this.#to,
-      this.#from,
+      this.from,
       () => this.breaks(),
       () => this.breaks(),
     )
@@ -166,7 +166,9 @@ export class ClientConnections {
 
   setOffline(client: number, isOffline: boolean): void {
     this.#offline[isOffline ? 'add' : 'delete'](client)
-    if (isOffline) this.breakNewest(client)
+    // Its newest connection may be a spare one, to the target of a migration.
+    const ends = isOffline ? [...this.#open.values()].flatMap((all) => [...all]) : []
+    for (const end of ends) if (end.from === client && !end.over) end.close(BROKEN)
   }
 
   /** Adds a player to the network and returns its address there. */
