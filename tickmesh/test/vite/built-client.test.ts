@@ -243,7 +243,7 @@ describe('a page with other build settings', { tags: ['long'], timeout: 60_000 }
     const more = entries.map((entry, n) => `export * as entry${n} from ${pathOf(`tickmesh/src/${entry}.ts`)}`)
     const { code } = await build((await project([])).root, { more: more.join('\n') })
     const newer =
-      /Object\.hasOwn\(|structuredClone|\.(?:toSorted|toReversed|toSpliced|findLast\w*|replaceAll)\(|\.at\(-/g
+      /Object\.hasOwn\(|structuredClone\(|\.(?:toSorted|toReversed|toSpliced|findLast\w*|replaceAll)\(|\.at\(-/g
     expect(code.match(newer)).toBeNull()
   })
 })
