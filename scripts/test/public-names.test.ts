@@ -16,6 +16,7 @@ const FILES = {
   'docs/guide/index.md':
     'Prose does not count: kick. `room.send()`, `Room.open`, `leave`\n```\nCode: full, no room\n```',
   'docs/recipes/index.md': '',
+  'docs/reference/index.md': '',
   'docs/operations/index.md': '`Shard`, `name`, `port`',
   'docs/manual/imports.md': '## tickmesh\n`join`, `Room`',
   'tickmesh/tsconfig.json': '{ "compilerOptions": { "lib": ["ES5"], "types": [], "target": "ES2023" } }',

@@ -24,6 +24,16 @@ export const game = defineGame({
 })
 export const rules = defineRules(game, { onJoin: (room) => void room.spawn('ball') })
 `
+const SHOOTER = `
+import { angle, axis2, defineGame, fixed, press } from 'tickmesh'
+export const game = defineGame({
+  id: 'shooter',
+  tickRate: 60,
+  snapshotRate: 20,
+  input: { move: axis2(), yaw: angle(16), fire: press({ yaw: angle(16), pitch: fixed(-2, 2, 1 / 4096) }) },
+  entities: {},
+})
+`
 /** The components that the examples import. */
 const PAGES = `
 import type { RoomOf } from 'tickmesh/client'
@@ -41,6 +51,7 @@ it('the examples of the manual for controls, sprites and React have right types'
   const folder = unchecked('reference/')
   mkdirSync(folder)
   writeFileSync(`${folder}game.ts`, GAME)
+  writeFileSync(`${folder}shooter.ts`, SHOOTER)
   writeFileSync(`${folder}pages.tsx`, PAGES)
   // Otherwise `tickmesh` would be the package around this folder, which is the built one.
   writeFileSync(`${folder}package.json`, '{ "type": "module" }')
@@ -51,7 +62,7 @@ it('the examples of the manual for controls, sprites and React have right types'
     for (const [, kind, code = ''] of text.matchAll(/^```(tsx?)\n(.*?)^```$/gms))
       writeFileSync(`${folder}${page}-${++examples}.${kind}`, code)
   }
-  expect(examples).toBe(6)
+  expect(examples).toBe(7)
   expect(problemsIn(folder)).toBe('')
 })
 
