@@ -203,7 +203,7 @@ export class DataChannelLink implements Link {
 
   #take(lane: Lane, bytes: Uint8Array): void {
     if (this.#early === undefined) this.#deliver(lane, bytes)
-    else if (this.#early.length < MAX_EARLY)
+    else if (this.#receiver !== undefined || this.#early.length < MAX_EARLY)
       this.#early.push({ lane, bytes: lane === 'reliable' ? bytes : bytes.slice() })
     else if (lane === 'reliable')
       this.close({

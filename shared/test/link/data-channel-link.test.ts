@@ -57,6 +57,24 @@ describe('a link over data channels', () => {
     expect([link, new Subclass(new FakePort(), options)].map((one) => one instanceof Subclass)).toEqual([false, true])
   })
 
+  it.each([
+    [0, 50, []],
+    [16, 50, []],
+    [17, 0, ['BAD_STATE']],
+  ])('limits only the messages before attach(): with %i of 50 before it, %i arrive', (before, count, ends) => {
+    const scheduler = new VirtualScheduler()
+    const link = new ChannelLink(new FakePort(), { scheduler, maxMessageBytes: 1, maxBufferedBytes: 1 })
+    const [arrived, codes] = [[], []]
+    for (let n = 0; n < 50; n++) {
+      if (n === before)
+        link.attach({ onMessage: (_, [byte]) => arrived.push(byte), onClose: ({ code }) => codes.push(code) })
+      link.onBytes('reliable', Uint8Array.of(n))
+    }
+    pass(scheduler, 0)
+    expect(arrived).toEqual([...Array(count).keys()])
+    expect(codes).toEqual(ends)
+  })
+
   it('drops a datagram that would have to wait behind others', () => {
     const { port, link, codes } = open()
     port.waiting.datagram = 65_537
