@@ -92,6 +92,6 @@ describe('a spectator of the arena', () => {
     await page.goto(`${example.url}?spectate=31&quality=low`)
     await expect
       .poll(() => page.locator('.overlay .note').textContent(), PATIENCE)
-      .toBe('a delay of 31000 ms cannot be chosen here. Choose one from 0 to 30000 ms. (JOIN_REFUSED)')
+      .toBe('a delay of 31000 ms cannot be chosen here. Choose one from 0 to 30000 ms.')
   }, 90_000)
 })

@@ -11,11 +11,12 @@
  *     ?delay=50&loss=0.02    makes the network worse: see net-panel.ts
  */
 import { safeStorage } from '@tickmesh/client'
-import { type CloseReason, type LobbyPlace, NetError, retryOf } from '@tickmesh/shared'
+import { type CloseReason, type LobbyPlace, type NetError, retryOf } from '@tickmesh/shared'
 import { cleanName } from '../roster.ts'
 import { delayAsked, Seats, Spectating } from '../spectate/spectating.ts'
 import { Boards } from './boards.ts'
 import { element } from './dom.ts'
+import { explain } from './explain.ts'
 import { ArenaHooks } from './hooks.ts'
 import { Hud } from './hud.ts'
 import { hasLobby, keepPlace, keptPlace, placeAsked } from './lobby/asked.ts'
@@ -51,7 +52,7 @@ function playOnce(
   name: string,
   place: string | LobbyPlace = SERVER,
 ): Promise<Ending> {
-  const tell = ({ text, code }: NetError) => overlays.connecting(`${text} (${code})`)
+  const tell = (error: NetError) => overlays.connecting(explain(error))
   const enter = () => Match.join(parts, place, name, tell)
   return stayIn(enter, overlays, hooks, (match) => {
     hooks.match = match
@@ -75,15 +76,15 @@ async function stayIn<Visit extends { readonly ended: Promise<CloseReason>; agai
       show(match)
       document.body.classList.add('playing')
       overlays.hide()
-      const { code, message } = await match.ended
-      if (retryOf(code) === 'never')
-        return { title: 'Connection lost', note: `${message} (${code})`, left: code === 'LEFT' }
+      const reason = await match.ended
+      if (retryOf(reason.code) === 'never')
+        return { title: 'Connection lost', note: explain(reason), left: reason.code === 'LEFT' }
       hooks.state = 'joining'
       document.body.classList.remove('playing')
-      overlays.connecting(`${message} (${code})`)
+      overlays.connecting(explain(reason))
     }
   } catch (error) {
-    return { title: 'No connection', note: error instanceof NetError ? `${error.text} (${error.code})` : String(error) }
+    return { title: 'No connection', note: explain(error) }
   } finally {
     show(undefined)
     document.body.classList.remove('playing')
@@ -134,7 +135,7 @@ async function playFromLobby(
       code.hidden = place.code === undefined
       ending = await playOnce(parts, overlays, hooks, name, place)
     } catch (error) {
-      ending = { title: 'No lobby', note: error instanceof NetError ? `${error.text} (${error.code})` : String(error) }
+      ending = { title: 'No lobby', note: explain(error) }
     }
     place = undefined
     keepPlace(undefined)

@@ -5,6 +5,7 @@
 import { type Lobby, lobby } from '@tickmesh/client'
 import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import { arena } from '../../game.ts'
+import { explain } from '../explain.ts'
 import type { LobbyPanel } from './lobby-panel.ts'
 
 const CHANNEL = 'arena'
@@ -42,7 +43,7 @@ function wire(visited: Lobby, panel: LobbyPanel, choose: (place: LobbyPlace & { 
     try {
       choose(await ask())
     } catch (error) {
-      panel.say(error instanceof NetError ? error.text : String(error))
+      panel.say(explain(error))
     }
     panel.busy(false)
   }

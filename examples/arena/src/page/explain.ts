@@ -1,0 +1,8 @@
+/** Errors in the player's words. */
+import { playerText } from '@tickmesh/client'
+
+/** Returns what the player reads. The cause goes to the browser's console. */
+export function explain(problem: unknown): string {
+  console.info(problem)
+  return playerText(problem)
+}
