@@ -12,7 +12,8 @@ import { dig, ROOMS } from './running-matches.ts'
 const KEEP = { flags: ['--keep-matches'] }
 /** The manifest for Kubernetes has this. */
 const PROXY = { flags: ['--ingress=proxy'] }
-const SHORT_DRAIN = { flags: ['--drain-ms=1'] }
+/** With any time at all, a drain would wait, and its rooms could migrate meanwhile. */
+const SHORT_DRAIN = { flags: ['--drain-ms=0'] }
 const POSTGRES = { hasPostgres: true }
 
 const mark = (player) => player.request('mark', {}, { timeoutMs: 90_000 })
