@@ -24,7 +24,7 @@ let packed: PackedPackage
 beforeAll(async () => {
   packed = await PackedPackage.install('tickmesh-runtimes-')
   const { folder } = packed
-  await run(folder, ['npm', 'install', '--ignore-scripts', 'vite@8', 'node-datachannel@0.33'])
+  await run(folder, ['npm', 'install', '--ignore-scripts', 'vite@8', 'node-datachannel@0.34'])
   await run(folder, ['npm', 'pkg', 'set', 'type=module', 'scripts.start=tickmesh start'])
   await cp(new URL('coin-game.ts', import.meta.url), joinPath(folder, 'src', 'game.ts'))
   await writeFile(joinPath(folder, 'index.html'), '<!doctype html>')
