@@ -1,6 +1,8 @@
 /** The options of `tickmesh bench`. All are checked before it starts, because a run takes a minute. */
 import { accessSync, constants, readFileSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { utf8Text } from '@tickmesh/server/internal'
+import { NetError } from '@tickmesh/shared'
 import { isSlowDevice, NETWORK_PROFILES } from '@tickmesh/shared/internal'
 import type { PlayChoices } from '../commands/bench/bench-player.ts'
 import type { LoadPlan } from '../commands/bench/load/run-load.ts'
@@ -173,8 +175,9 @@ function readUrl(text: string): string {
 
 function readToken(file: string | undefined): string | undefined {
   try {
-    return file === undefined ? undefined : readFileSync(file, 'utf8').trim()
-  } catch {
+    return file === undefined ? undefined : utf8Text(readFileSync(file), file).trim()
+  } catch (error) {
+    if (error instanceof NetError) throw error
     throw new ProjectError(`--metrics-token-file is "${file}", which cannot be read. Name the file with the token.`)
   }
 }

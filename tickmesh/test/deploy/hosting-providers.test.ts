@@ -272,6 +272,13 @@ it("outside a workspace, the author's .dockerignore keeps its lines, and brings 
   expect(dockerignore(game)).toEqual({ '.dockerignore': text })
 })
 
+it('a .dockerignore may have a byte order mark, and one in UTF-16 is refused, because its lines would match nothing', () => {
+  const game = project({}, { '.dockerignore': '\uFEFFkeys.json\r\n' })
+  expect(dockerignore(game)['.dockerignore']).toMatch(/^keys\.json\n/)
+  writeFileSync(join(game.folder, '.dockerignore'), '\uFEFFkeys.json\r\n', 'utf16le')
+  expect(() => dockerignore(game)).toThrow('.dockerignore is not UTF-8 text')
+})
+
 it("a .dockerignore keeps the line for an own client's folder, and the warning's advice brings the folder back", async () => {
   const ownClient = { clientDir: 'dist', serverDir: 'dist-server' }
   const game = project({ ownClient }, { 'dist/index.html': '' })

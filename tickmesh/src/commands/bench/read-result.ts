@@ -1,5 +1,6 @@
 /** Reads a result that a bench has written, for `--compare` and the report. */
 import { readFile } from 'node:fs/promises'
+import { utf8Text } from '@tickmesh/server/internal'
 import { NetError } from '@tickmesh/shared'
 import { isRecord, parseJson } from '@tickmesh/shared/internal'
 import type { LoadResult } from './load/load-result.ts'
@@ -8,7 +9,7 @@ import type { CellCondition } from './report-page/network-condition-labels.ts'
 
 /** Parses a JSON file. If the file is the whole output of a bench, parses its last line. */
 export async function readJson(file: string): Promise<unknown> {
-  const text = await readFile(file, 'utf8')
+  const text = utf8Text(await readFile(file), file)
   const value = parseJson(text) ?? parseJson(text.trimEnd().split('\n').at(-1) ?? '')
   if (value !== undefined) return value
   throw new NetError(

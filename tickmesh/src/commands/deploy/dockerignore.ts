@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix, sep } from 'node:path'
 import dockerPatterns from '@balena/dockerignore'
+import { utf8Text } from '@tickmesh/server/internal'
 import { privateForDocker } from '../../project/private-files.ts'
 import { ProjectError } from '../../project/project-error.ts'
 import { pathInContext } from './dockerfile.ts'
@@ -106,11 +107,7 @@ function isException(line: string): boolean {
 }
 
 function readLines(file: string): string[] {
-  return existsSync(file)
-    ? readFileSync(file, 'utf8')
-        .replace(/^\uFEFF/, '')
-        .split(/\r?\n/)
-    : []
+  return existsSync(file) ? utf8Text(readFileSync(file), file).split(/\r\n?|\n/) : []
 }
 
 function textOf(lines: readonly string[]): string {
