@@ -37,7 +37,7 @@ export function copyGames(folder: string, target: string): string {
 
 /** Takes the changelog's step for games whose clients predict their rivals. The other steps change what a game does. */
 export function withPublicInputs(games: string): string {
-  const files = ['starters/football', 'starters/party', 'starters/racers', 'docs/recipes/physics/1']
+  const files = ['starters/crates', 'starters/football', 'starters/party', 'starters/racers', 'docs/recipes/physics/1']
   const options = ['apply', ...files.map((game) => `--include=${game}/*`), PATCH]
   execFileSync('git', options, { cwd: games, env: { ...process.env, GIT_CEILING_DIRECTORIES: dirname(games) } })
   return games

@@ -11,6 +11,7 @@ import {
   int,
   NO_ENTITY,
   press,
+  publicInput,
   type ShapeOf,
   type StepContext,
   sin,
@@ -36,7 +37,7 @@ export const game = defineGame({
   tickRate: 60,
   snapshotRate: 20,
   maxPlayers: 8,
-  input: { move: stick(), aim: angle(8), jump: press(), grab: press(), fire: press() },
+  input: { move: publicInput(stick()), aim: publicInput(angle(8)), jump: press(), grab: press(), fire: press() },
   events: {
     knock: { x: metres, z: metres, speed: int(0, 20, { smooth: true }) },
     act: { x: metres, z: metres, kind: enumeration('lift', 'put', 'throw', 'shoot') },
