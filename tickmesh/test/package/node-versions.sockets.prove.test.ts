@@ -47,6 +47,8 @@ it.each([
   for (const part of ['server', 'page']) await mkdir(join(packed.folder, 'dist', part), { recursive: true })
   await writeFile(join(packed.folder, 'dist/page/index.html'), '<!doctype html>')
   await writeFile(join(packed.folder, 'dist/server/game.mjs'), BUILT_GAME)
+  // Otherwise the match of the last run resumes.
+  await rm(join(packed.folder, 'data'), { recursive: true, force: true })
   const start = [TICKMESH, 'start', '--host=127.0.0.1', '--port=0', '--sleep-after-ms=1']
   const printed = await run(packed.folder, [process.execPath, ...flags, ...start])
   expect(printed).toContain(`/lib/${from}/`)

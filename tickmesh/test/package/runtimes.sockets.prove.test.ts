@@ -66,7 +66,8 @@ describe.each([
     'is played, and saves in SQLite when it is stopped in mid-match: %s',
     async (kind) => {
       for (const coins of [1, 2]) {
-        const room = await join(game, await start(kind), {
+        // In a resumed match, the second visit would continue the first.
+        const room = await join(game, await start(kind, '--keep-matches=off'), {
           guest: 'a secret of one guest',
           sample: () => ({ move: { x: 1, y: 0 } }),
         })
