@@ -54,11 +54,11 @@ export async function run(args: readonly string[]): Promise<void> {
   finish(args, { runs })
 }
 
-/** Returns a folder with the sources of a release, and today's bench. */
+/** Returns a folder with the sources and the bench of a release, which answers today's parent process. */
 function benchOn(commit: string): string {
   if (!hasLastRelease) throw new Error(`--builds needs the commit ${commit}. Run git fetch --unshallow to get it.`)
-  const release = unpackRelease(commit)
-  for (const path of ['scale/measured', 'parent.ts', '../../tickmesh/src/processes/process-rpc.ts'])
+  const release = unpackRelease(commit, 'bench/src')
+  for (const path of ['parent.ts', '../../tickmesh/src/processes/process-rpc.ts'])
     cpSync(new URL(`../${path}`, import.meta.url), join(release, 'bench/src', path), { recursive: true })
   return release
 }
