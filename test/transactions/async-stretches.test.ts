@@ -214,6 +214,20 @@ describe('a stretch that throws', () => {
     expect(outcomes.toSorted()).toEqual(['ann failed', 'bob failed'])
   })
 
+  it('of a helper that fails at once is committed by the first await, unless it has changed saved data', async () => {
+    const { ask, has, room, outcomes } = await shop(async (at) => {
+      const helper = async () => {
+        if (at.player.seat === 1) trade(at)
+        else at.room.setAttributes({ marks: 7 })
+        fail()
+      }
+      return await helper()
+    })
+    await ask('ann', 'bob')
+    expect([has(1), has(2), room.attributes.marks]).toEqual([UNTOUCHED, UNTOUCHED, 7])
+    expect(outcomes.toSorted()).toEqual(['ann failed', 'bob failed'])
+  })
+
   it('is undone in an idle room, and in a timer', async () => {
     const timers = {
       later: async (room) => {

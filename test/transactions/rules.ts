@@ -71,7 +71,10 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
         else room.effect('run', call, kind === 'answer' ? {} : { player })
       },
       ask(room, _player, { call }) {
+        const { size } = script.failures
         const running = script.rules(call, room)
+        // Behind `then`, the error of the first stretch would come after that stretch has committed.
+        if (script.failures.size > size) return running
         return running instanceof Promise ? running.then(() => ({ value: 1 })) : { value: 1 }
       },
     },
