@@ -80,7 +80,7 @@ class Play implements Notes {
     const script = new Script(calls, leftOut, {
       note,
       pause,
-
+      onUndo: (run) => this.#main.match.transaction.onUndo(run),
       entropy,
       fault: (what) => this.#faults.add(what),
     })
@@ -250,9 +250,12 @@ class Play implements Notes {
     if (replica.diverged !== undefined) this.#faults.add('the replica differs')
     const world = replica.match.sim.world.byName as unknown as WorldView<Game>
     this.noteChange('replica', { ...plainWorld(world), hash: replica.hash() })
+    // A failed call may have left a copy of a character in the rules' own variables, so its use still counts.
+    const lasting = ['isUsed']
+    // While any function waits, even a failed one, all uses and writes count as one call's. The twin's does not wait.
+    if (this.#scenario.calls.some(({ ending }) => ending === 'awaits')) lasting.push('mayExist')
+    const undoable = (key: string, value: unknown) => (lasting.includes(key) ? undefined : value)
     for (const [name, state] of Object.entries<RoomState>(ROOM_STATES)) {
-      // A failed call may have left a copy of a character in the rules' own variables, so its use still counts.
-      const undoable = (key: string, value: unknown) => (key === 'isUsed' ? undefined : value)
       const rows = replica.stateTables.rowsOf(state).map((row) => JSON.stringify(row, undoable))
       this.noteChange(
         `replica's ${name}`,

@@ -21,6 +21,8 @@ interface Ground {
   fault(what: string): void
   /** Resolves between two ticks: with the other waits that end then, or in a turn of the event loop of its own. */
   pause(isAlone: boolean): Promise<void>
+  /** Calls `run` if the main room's open transaction is undone. */
+  onUndo(run: () => void): void
   readonly entropy: { count: number; draw(): number }
 }
 
@@ -124,6 +126,8 @@ export class Script {
       const scope = this.#rulesScope(room, gains)
       gains.room = room
       gains.results.push(this.seenBy(room))
+      // The server also undoes a command that changes a persistent world and then awaits. What that has seen never counts.
+      if (at === 0 && kindOf(call.kind).rule === 'commands') this.#ground.onUndo(() => gains.results.splice(0))
       this.#operate(operations, call, scope, gains)
       if (ending === 'awaits') character.change(scope.player(0), (own) => own.fame++)
     })
