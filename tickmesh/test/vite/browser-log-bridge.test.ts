@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { BrowserLogBridge } from '../../src/vite/browser-log-bridge.ts'
 import type { ExplainedError } from '../../src/vite/explain-error.ts'
 
-/** The console of a dev server to which no page is connected. */
+/** The console of a dev server with one open page. */
 function devServer(failure?: ExplainedError) {
   const printed: string[] = []
   const print = (text: string) => void printed.push(text)
@@ -12,7 +12,9 @@ function devServer(failure?: ExplainedError) {
   const on = (_event: string, listener: typeof onOpened) => {
     onOpened = listener
   }
-  const vite = { config: { root: '/game', logger }, ws: { on, send() {}, clients: new Set() } }
+  const overlays: string[] = []
+  const send = ({ err }: ErrorPayload) => err && overlays.push(err.message)
+  const vite = { config: { root: '/game', logger }, ws: { on, send, clients: new Set(['a page']) } }
   const pages = new BrowserLogBridge(vite as unknown as ViteDevServer, async () => failure)
   /** Opens a page, and returns what its overlay shows. */
   const open = async () => {
@@ -20,7 +22,7 @@ function devServer(failure?: ExplainedError) {
     await onOpened(undefined, { send: ({ err }: ErrorPayload) => shown.push(err.message) })
     return shown
   }
-  return { pages, logger, printed, open }
+  return { pages, logger, printed, open, overlays }
 }
 
 it('a page that opens later shows why the server does not start', async () => {
@@ -33,6 +35,14 @@ it('a page that opens later shows the first error of the rules, until the code c
   expect(await open()).toEqual(['no ball'])
   pages.forget()
   expect(await open()).toEqual([])
+})
+
+it('an error of the old code opens no overlay once the new code runs', async () => {
+  const { pages, overlays } = devServer()
+  pages.log({ level: 'error', event: 'failed', message: 'mended', stack: '' })
+  pages.forget()
+  pages.log({ level: 'error', event: 'failed', message: 'new', stack: '' })
+  await expect.poll(() => overlays).toEqual(['new'])
 })
 
 it("the terminal shows a page's error once, and again after a reload", async () => {
