@@ -64,7 +64,7 @@ function play(room: RoomOf<typeof game>): void {
     document.title = [name, map.width, lengthOf(room.level) > 5_000_000, x, room.stats.checkFailures].join(' ')
   })
   room.onClose(() => void room.joinAgain().then(play))
-  document.onkeydown = () => void join(game, '/tickmesh', { options: { ends: true } }).catch(() => {})
+  document.onkeydown = () => void join(game, '/tickmesh', { localPlayer: 2, options: { ends: true } }).catch(() => {})
 }
 play(await join(game, '/tickmesh', { timeoutMs: 120_000 }))
 `
