@@ -81,7 +81,7 @@ it('keeps a development package that the server or a worker imports', async () =
 it("drops types, source maps and docs, but not licences, a package's data or generated code", async () => {
   const kept = ['a/LICENSE.md', 'a/e1.map', 'a/docs/quest.md', 'a/a.node', 'a/lib/lib.dom.d.ts', '.prisma/client.js']
   const dropped = ['a/README.md', 'a/a.d.mts', 'a/a.js.map', 'tickmesh/docs/a.jpg', '.vite/deps/a.js']
-  dropped.push('tickmesh/lib/browser/production.js')
+  dropped.push('tickmesh/lib/browser/production.js', 'tickmesh/lib/bundle/client/index.js')
   for (const path of [...kept, ...dropped]) write(`node_modules/${path}`)
   install('a')
   dependOn('a')

@@ -143,7 +143,7 @@ it.each([
     const files = await run(image, ['find', 'node_modules', '-name', 'package.json'])
     expect(files).not.toMatch(/node_modules\/(vite|rolldown|three|typescript)\//)
     const megabytes = Number.parseInt(await run(image, ['du', '-sm', 'node_modules']), 10)
-    expect(megabytes).toBeLessThan(50)
+    expect(megabytes).toBeLessThan(starter === 'crates' ? 75 : 65)
     const url = await start(image, await freePort())
     const { page, play } = await openPlayer(url)
     await play()

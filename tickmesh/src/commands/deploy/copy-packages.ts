@@ -17,7 +17,7 @@ import { contains, isMember, pathFrom } from './workspace.ts'
 const PACKAGE = /(?:^|\/)node_modules\/(?:@[^/]+\/[^/]+|[^@./][^/]*)$/
 const NEVER_LOADED = [
   /(?:^|\/)node_modules\/\.(?:cache|vite[^/]*)$/,
-  /node_modules\/tickmesh\/(?:docs|deploy|lib\/(?:starters|browser)|\w+\.md)$/,
+  /node_modules\/tickmesh\/(?:docs|deploy|lib\/(?:starters|browser|bundle\/client)|\w+\.md)$/,
   /\/(?:readme|changelog|history)\.md$/i,
   /\.[cm]?[jt]s\.map$/,
   // These builds of Rapier also have their WebAssembly inside their JavaScript, and the server uses that copy.
