@@ -13,7 +13,7 @@ it('Werewolf plays the same on Tickmesh and on Colyseus, and its rules fit into 
 }, async () => {
   const command = `${BENCH} cards --games 2 --rooms 5 --warm-up 0 --seconds 1 --json`
   const { stdout } = await promisify(execFile)(process.execPath, command.split(' '), { cwd: root })
-  const { lines, moves, waiting } = JSON.parse(stdout.trim().split('\n').at(-1))
+  const { lines, moves, waiting } = JSON.parse(stdout.trim().split('\n').at(-1) ?? '{}')
   expect(lines.rules.tickmesh).toBeLessThanOrEqual(150)
   expect(lines.rules.tickmesh).toBeLessThan(lines.rules.colyseus)
   expect(moves.at(-1).down.tickmesh).toBeLessThan(moves.at(-1).down.colyseus)

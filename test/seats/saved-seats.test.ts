@@ -56,7 +56,12 @@ it('a player who is saved before it has played leaves when the room wakes after 
 })
 
 it.each([3, 140])('a woken seat counts on from its %d presses, and repeats none', LONG, async (presses) => {
-  const card = { fields: { value: int(0, 999) }, step: (own, { draw }) => void (own.value += Number(draw)) }
+  const card = {
+    fields: { value: int(0, 999) },
+    step(own, { draw }) {
+      own.value += Number(draw)
+    },
+  }
   const game = cardGame({ input: { draw: press() }, entities: { card } })
   const { match, sit } = cardTable({ lasting: true, onCreate: (room) => room.setGrace(DAY_MS) }, {}, game)
   async function draw(client, times) {

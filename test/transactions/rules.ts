@@ -74,7 +74,7 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
         const { size } = script.failures
         const running = script.rules(call, room)
         // Behind `then`, the error of the first stretch would come after that stretch has committed.
-        if (script.failures.size > size) return running
+        if (script.failures.size > size) return running as Promise<never>
         return running instanceof Promise ? running.then(() => ({ value: 1 })) : { value: 1 }
       },
     },

@@ -64,7 +64,8 @@ describe('a link over data channels', () => {
   ])('limits only the messages before attach(): with %i of 50 before it, %i arrive', (before, count, ends) => {
     const scheduler = new VirtualScheduler()
     const link = new ChannelLink(new FakePort(), { scheduler, maxMessageBytes: 1, maxBufferedBytes: 1 })
-    const [arrived, codes] = [[], []]
+    const arrived: unknown[] = []
+    const codes: string[] = []
     for (let n = 0; n < 50; n++) {
       if (n === before)
         link.attach({ onMessage: (_, [byte]) => arrived.push(byte), onClose: ({ code }) => codes.push(code) })

@@ -43,6 +43,8 @@ export interface Visitor {
   breakConnection(): void
   /** While it is offline, it has no connection, and can open none. */
   setOffline(isOffline: boolean): void
+  /** Tells its pages in this room that their match has gone back to an earlier state. */
+  setBack(room: string): void
 }
 
 /** A page checks its world only once in this many frames, because what is wrong stays for seconds. */
