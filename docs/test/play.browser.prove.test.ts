@@ -40,7 +40,8 @@ test.each(projects)('$name plays in its page', async ({ name, players }) => {
   page.on('pageerror', ({ message }) => errors.push(message))
   page.on('console', (message) => message.type() === 'error' && errors.push(message.text()))
   await page.goto(`${server.resolvedUrls?.local[0]}${name}/stage.html`)
-  const [first] = await framesOf(page, players)
+  const frames = await framesOf(page, players)
+  const [first] = frames
   if (first === undefined) throw new Error('the page has no player.')
   await enterName(first)
   await gameOf(first).click()
@@ -48,8 +49,13 @@ test.each(projects)('$name plays in its page', async ({ name, players }) => {
   // Some games are steered by clicks, and the first one may have had its effect already.
   await gameOf(first).click({ position: { x: 60, y: 60 } })
   await page.keyboard.down('ArrowLeft')
-  const buttons = first.locator('main button:enabled')
-  if ((await buttons.count()) > 0) await buttons.first().click()
+  // It may be another player's turn.
+  for (const frame of frames) {
+    const buttons = frame.locator('main button:enabled')
+    if ((await buttons.count()) === 0) continue
+    await buttons.first().click()
+    break
+  }
   await expect.poll(() => pictureOf(first), { timeout: 20_000 }).not.toBe(before)
   expect(errors).toEqual([])
 })
