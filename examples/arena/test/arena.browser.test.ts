@@ -275,7 +275,7 @@ describe('the arena in Chromium', () => {
     // The clients soon try to join again, which replaces the note. So watch from before the server has exited.
     const notes = [ada, bob].map((page) =>
       page.waitForFunction(
-        () => document.querySelector('.note')?.textContent?.includes('SERVER_STOPPING'),
+        () => document.querySelector('.note')?.textContent?.includes('The server has stopped.'),
         undefined,
         PATIENCE,
       ),
