@@ -104,7 +104,8 @@ async function join(port: number, screen: Screen, delay: number): Promise<Duelli
     step: ({ dt }, player, keys) => strafe(player, keys, dt),
   })
   const waitingShots: number[] = []
-  let [turns, corrections] = [0, 0]
+  let [turns, corrections, redials] = [0, 0, 0]
+  room.onDrop(() => void redials++)
 
   const frame = (frameMs: number): void => {
     const yBefore = predicted.state.y
@@ -131,6 +132,7 @@ async function join(port: number, screen: Screen, delay: number): Promise<Duelli
     turn: () => void turns++,
     fire: (offset) => void waitingShots.push(offset),
     corrections: () => corrections,
+    redials: () => redials,
     isConnected: () => !hasLeft,
   }
 }

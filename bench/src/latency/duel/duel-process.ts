@@ -94,7 +94,7 @@ async function play() {
     jumpMeanMm: jumpsMm.length === 0 ? 0 : mean(jumpsMm),
     jumpMaxMm: Math.max(0, ...jumpsMm),
     ...log.figures((id) => (id === a.id ? a : b).ownFrames),
-    redialsPerMinute: (60 * counts.paths) / playerSeconds,
+    redialsPerMinute: (60 * counts.redials) / playerSeconds,
     lostPlayers: [a, b].filter((player) => !player.isConnected()).length,
     unshownTurns: unshownTurns(),
   }
@@ -147,6 +147,7 @@ async function joinPlayer(seed: number, displayHz: number, offsetMs: number, fro
       frames: observer.frames,
       unevenFrames: observer.unevenFrames,
       corrections: player.corrections(),
+      redials: player.redials(),
     }),
     turnsHiddenFrom: ({ shownMs }: RivalObserver) => Math.max(0, turnedMs.length - shownMs.length),
     /** A turn that was never shown counts until now. */

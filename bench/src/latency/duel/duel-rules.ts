@@ -59,6 +59,8 @@ export interface Duellist {
   fire(offset: number): void
   /** How often the server has corrected the player's predicted position. */
   corrections(): number
+  /** How often the client has begun to reconnect. The relay cannot tell, because Node may reuse an HTTP connection. */
+  redials(): number
   /** False once the client has given up reconnecting. */
   isConnected(): boolean
 }

@@ -77,12 +77,15 @@ async function join(
   screen: Screen,
   random: SeededRandom,
 ): Promise<Duellist> {
-  let [turns, ownY, rivalY] = [0, 0, 0]
+  let [turns, ownY, rivalY, redials] = [0, 0, 0, 0]
   const host = { ...hostWithDisplay(screen.displayHz), random: () => random.next() }
   const url = `ws://127.0.0.1:${port}/`
   const room = await joinOver(game, await connectWebSocket(url, { scheduler: host }), host, {
     development: false,
-    redial: ({ signal }) => connectWebSocket(url, { scheduler: host, signal }),
+    redial({ signal }) {
+      redials++
+      return connectWebSocket(url, { scheduler: host, signal })
+    },
     sample: () => ({ ...keysAfter(turns), aim: aimAt(ownY, rivalY) }),
   })
   room.onFrame(({ player }) => {
@@ -98,6 +101,7 @@ async function join(
     turn: () => void turns++,
     fire: (offset) => room.press('fire', { aim: aimAt(ownY, rivalY, offset) }),
     corrections: () => room.stats.ownCorrections,
+    redials: () => redials,
     isConnected: () => room.open,
   }
 }
