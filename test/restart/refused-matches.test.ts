@@ -570,7 +570,11 @@ describe('saved fields of a match that crashes, and whose steps then change', ()
     ],
     ['nothing else happens', () => {}, [85, 115, 0]],
     ['a player is kicked', ({ room }) => room.kick(room.players.get(2), 'Bye.'), [85, 115, 0]],
-    ['a player travels', ({ room }) => room.travel(room.players.get(1), { room: 'cave' }), [85, 115, 0]],
+    [
+      'a player travels',
+      ({ room }) => room.travel(room.players.get(1), { room: 'cave', noRefund: true }),
+      [85, 115, 0],
+    ],
     ['the room closes', ({ room }) => room.close(), [85, 115, 0]],
   ]
 

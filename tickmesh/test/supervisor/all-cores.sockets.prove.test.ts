@@ -13,7 +13,8 @@ vi.setConfig({ testTimeout: 240_000 })
 
 it('a wrong option or a taken port gets one line, and rubbish or a broken build disturbs no match', async () => {
   const project = await builtProject()
-  const { command, page, fill, whole, pids } = await startMachine(project)
+  // Kept matches would not drain.
+  const { command, page, fill, whole, pids } = await startMachine(project, '--no-keep-matches')
   const { port } = new URL(page)
   for (const [flags, line] of [
     [['--shards', '0'], 'must be auto'],
