@@ -9,7 +9,10 @@ it('start shares only the game, also with shards, and the tunnel ends even if th
 }, async () => {
   const project = projectToShare()
   install(project, 'ngrok')
-  expect(await project.run('build').exited).toBe(0)
+  // The build refuses source maps that contain the rules.
+  project.write({ 'vite.config.mjs': 'export default {}' })
+  const build = project.run('build')
+  expect(await build.exited, build.text()).toBe(0)
   for (const flags of [[], ['--shards', '2']]) {
     const { command, origin, id } = await share(project, 'start', ...flags)
     await expectOnlyTheGame(project, origin)
