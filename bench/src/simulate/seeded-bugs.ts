@@ -114,7 +114,7 @@ const ROOM_MISTAKES: readonly SeededBug[] = [
     rules: mistaken('rooms', { acceptsView: () => true }),
     faults: ['crash', 'loss', 'reorder', 'delay', 'hang'],
     shards: 3,
-    firstSeed: 75,
+    firstSeed: 190,
     withinSeeds: 80,
   },
   {

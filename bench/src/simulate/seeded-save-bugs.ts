@@ -11,7 +11,7 @@ import { buildOf } from './game/builds.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 import { mistaken, type SimRules } from './sim-rules.ts'
 
-type Wrapped = Pick<Operations, 'openRun' | 'take' | 'save' | 'addDelivery'>
+type Wrapped = Pick<Operations, 'openRun' | 'take' | 'save' | 'addDelivery' | 'history'>
 
 /** Replaces some operations of the database. `change` is called once for each process. */
 function withOperations(change: (real: Wrapped, sqlite: SqliteStore, build?: string) => Partial<Wrapped>): SimRules {
@@ -25,7 +25,13 @@ function withOperations(change: (real: Wrapped, sqlite: SqliteStore, build?: str
         return result as never
       }
       const changed = change(
-        { openRun: real('openRun'), take: real('take'), save: real('save'), addDelivery: real('addDelivery') },
+        {
+          openRun: real('openRun'),
+          take: real('take'),
+          save: real('save'),
+          addDelivery: real('addDelivery'),
+          history: real('history'),
+        },
         sqlite,
         build,
       )
@@ -97,12 +103,10 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
     name: "the database forgets the id of an operator's request",
     what: 'a request that arrives twice counts twice',
     rules: withOperations((real, sqlite) => ({
-      save: ({ rows, ...save }) => {
+      history(request) {
         sqlite.query(FORGET_RECEIPTS)
-        return real.save({
-          ...save,
-          rows: rows.map((row) => ({ ...row, content: row.content && { ...row.content, edit: undefined } })),
-        })
+        sqlite.query('UPDATE tickmesh_earlier SET edit = NULL')
+        return real.history(request)
       },
     })),
     ...EDITS,
