@@ -26,7 +26,7 @@ export class BrowserLogBridge {
   readonly #known = new Set<string>()
   /** The first error that the running code threw, for pages that open later. Others often follow from it. */
   #thrown: ExplainedError | undefined
-  #codeChanges = 0
+  #servers = 0
 
   /** `failure` waits for a server that is starting, and returns why the newest code does not run. */
   constructor(vite: ViteDevServer, failure: () => Promise<ExplainedError | undefined>) {
@@ -58,9 +58,9 @@ export class BrowserLogBridge {
     // Errors without a stack, such as that of a missing database, may pass without an edit.
     if (stack !== undefined) this.#thrown ??= error
     if (!this.isNew(`${event} ${places[0]}`)) return
-    const changes = this.#codeChanges
-    // The code that has thrown may be replaced during this wait.
-    void this.#failure().then((failure) => failure === undefined && changes === this.#codeChanges && this.show(error))
+    const servers = this.#servers
+    // The server that has thrown may be replaced during this wait.
+    void this.#failure().then((failure) => failure === undefined && servers === this.#servers && this.show(error))
   }
 
   /** Opens the overlay of the pages that are open. Without any, Vite would keep the error, even after it is mended. */
@@ -75,9 +75,14 @@ export class BrowserLogBridge {
 
   /** Call this when code has changed. An error that is not mended will come again. */
   forget(): void {
-    this.#codeChanges++
     this.#thrown = undefined
     this.#known.clear()
+  }
+
+  /** Call this when the old server has stopped. It may have logged errors on the way. */
+  serverReplaced(): void {
+    this.#servers++
+    this.forget()
   }
 
   /** False if this text came before, since a page last opened or code changed. */

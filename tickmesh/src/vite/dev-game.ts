@@ -177,8 +177,7 @@ export class DevGame {
     this.#matches = matches
     this.#plan = undefined
     if (isKept) this.#command?.needsKeys()
-    // The old server has stopped, and may have logged errors on the way.
-    this.pages.forget()
+    this.pages.serverReplaced()
     this.#loops.codeReplaced()
     this.#hangMs = module.options.ops?.hangMs ?? 0
     if (plan?.matches === 'upgrade') matches?.outdate()

@@ -40,8 +40,10 @@ it('a page that opens later shows the first error of the rules, until the code c
 it('an error of the old code opens no overlay once the new code runs', async () => {
   const { pages, overlays } = devServer()
   pages.log({ level: 'error', event: 'failed', message: 'mended', stack: '' })
-  pages.forget()
+  pages.serverReplaced()
   pages.log({ level: 'error', event: 'failed', message: 'new', stack: '' })
+  // A file has changed, but this server still runs.
+  pages.forget()
   await expect.poll(() => overlays).toEqual(['new'])
 })
 
