@@ -25,7 +25,7 @@ it('shows live that a shard is killed, that its room continues elsewhere, that i
   mkdirSync(output, { recursive: true })
   const browser = await launchChromium()
   onTestFinished(() => browser.close())
-  const shards = walkersShards({ cluster: { dashboard: true } })
+  const shards = walkersShards({ cluster: { dashboard: true }, ops: { trustLoopback: true } })
   await shards.start(['a', 'b', 'c'])
   const [a, b, c] = [shards.named('a'), shards.named('b'), shards.named('c')]
   const room = await roomOn(shards, c, 'den')
@@ -35,7 +35,7 @@ it('shows live that a shard is killed, that its room continues elsewhere, that i
   const problems: string[] = []
   page.on('pageerror', (error) => problems.push(error.message))
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()))
-  await page.goto(`${a.status.url.replace(/^ws/, 'http').replace('/tickmesh', '')}/dashboard`)
+  await page.goto(`${a.status.url.replace(/^ws/, 'http').replace('/tickmesh', '')}/dashboard#/cluster`)
   const members = async (): Promise<string> =>
     (await rows(page, 'members'))
       .filter((row) => row.includes('alive') && !row.includes('not a member'))

@@ -431,7 +431,7 @@ const cluster = {
   'cluster.dashboard': shard(
     'dashboard',
     onOrOff,
-    "the cluster's tables at /dashboard; on by default, for this machine",
+    "the cluster's tables at /dashboard, with a token or --trust-loopback; on by default",
   ),
   'cluster.dashboard.token': shard(
     'dashboard-token',
