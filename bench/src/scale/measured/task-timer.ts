@@ -1,8 +1,13 @@
 /** Times short tasks on a machine that other programs use, too. */
+import { GCProfiler } from 'node:v8'
 
 /** Reading the CPU time costs as much as a short task, so it is read only this often. */
 const READ_EVERY_MS = 1
+/** A shorter task keeps the time of its garbage collection. */
+const LONG_MS = 200
 
+const collections = new GCProfiler()
+collections.start()
 let readAtMs = performance.now()
 let readCpuMs = cpuMs()
 
@@ -16,7 +21,15 @@ export function timeTask(task: () => void): number {
   const waitedMs = Math.max(0, toMs - readAtMs - (nowCpuMs - readCpuMs))
   readAtMs = toMs
   readCpuMs = nowCpuMs
-  return Math.max(0, toMs - fromMs - waitedMs)
+  const ms = toMs - fromMs - waitedMs
+  return Math.max(0, ms < LONG_MS ? ms : ms - lastMajorCollectionMs())
+}
+
+/** All shards share one heap. At 100 shards, to collect it takes seconds, and the others would remove the shard that waits. */
+function lastMajorCollectionMs(): number {
+  const last = collections.stop().statistics.findLast(({ gcType }) => gcType === 'MarkSweepCompact')
+  collections.start()
+  return (last?.cost ?? 0) / 1000
 }
 
 function cpuMs(): number {
