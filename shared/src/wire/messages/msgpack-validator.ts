@@ -37,16 +37,19 @@ export interface Refusal {
   readonly problem: string
 }
 
+type OnBom = (bytes: Uint8Array, at: number) => void
+
 export type Decoded = { readonly ok: true; readonly value: unknown } | Refusal
 
 /**
  * Checks that the bytes are exactly one value within the limits. Returns the reason if not, otherwise undefined. If a
  * string contains half of an emoji, this replaces it by U+FFFD in `bytes`, which has the same length.
+ * `onBom` gets the position of each string that starts with a byte order mark, after that string's check.
  */
-export function validateMsgpack(bytes: Uint8Array, limits: ControlLimits): Refusal | undefined {
+export function validateMsgpack(bytes: Uint8Array, limits: ControlLimits, onBom?: OnBom): Refusal | undefined {
   if (bytes.length > limits.maxBytes)
     return refuse('TOO_LARGE', `it has ${bytes.length} bytes, but at most ${limits.maxBytes} are allowed`)
-  return new MsgpackValidator(bytes, limits).run()
+  return new MsgpackValidator(bytes, limits, onBom).run()
 }
 
 function refuse(code: NetErrorCode, problem: string): Refusal {
@@ -55,16 +58,19 @@ function refuse(code: NetErrorCode, problem: string): Refusal {
 
 class MsgpackValidator {
   #at = 0
+  #itemAt = 0
   #elements = 0
   #depth = 0
   #refusal: Refusal | undefined
   readonly #bytes: Uint8Array
   readonly #limits: ControlLimits
+  readonly #onBom: OnBom | undefined
   /** For each depth, the number of items that are still to come. Depth 0 is the message itself. */
   readonly #pending: Int32Array
   readonly #isMap: Uint8Array
 
-  constructor(bytes: Uint8Array, limits: ControlLimits) {
+  constructor(bytes: Uint8Array, limits: ControlLimits, onBom: OnBom | undefined) {
+    this.#onBom = onBom
     this.#bytes = bytes
     this.#limits = limits
     this.#pending = new Int32Array(limits.maxDepth + 1)
@@ -83,6 +89,7 @@ class MsgpackValidator {
       this.#pending[this.#depth] = left - 1
       if (++this.#elements > this.#limits.maxElements)
         return refuse('TOO_LARGE', `it has more than ${this.#limits.maxElements} elements`)
+      this.#itemAt = this.#at
       if (this.#isMap[this.#depth] === 1 && left % 2 === 0) this.#key()
       else this.#item()
     }
@@ -190,8 +197,11 @@ class MsgpackValidator {
   #text(length: number): void {
     const start = this.#at
     this.#binary(length)
-    if (this.#refusal === undefined && !repairUtf8(this.#bytes, start, this.#at))
-      this.#fail('MALFORMED', 'a string is not UTF-8')
+    if (this.#refusal !== undefined) return
+    const bytes = this.#bytes
+    if (!repairUtf8(bytes, start, this.#at)) return this.#fail('MALFORMED', 'a string is not UTF-8')
+    if (length > 0 && bytes[start] === 0xef && bytes[start + 1] === 0xbb && bytes[start + 2] === 0xbf)
+      this.#onBom?.(bytes, this.#itemAt)
   }
 
   /** A number is NaN or infinite if all bits of `exponent` are set in its first two bytes. */

@@ -1,9 +1,5 @@
-/**
- * Encodes and decodes control messages with msgpackr. Bytes are checked before msgpackr reads them.
- *
- * In browsers, msgpackr drops a byte order mark (U+FEFF) at the start of a string of over 64 bytes.
- */
-import { Packr, Unpackr } from 'msgpackr'
+/** Encodes and decodes control messages with msgpackr. Bytes are checked before msgpackr reads them. */
+import { addExtension, Packr, Unpackr } from 'msgpackr'
 import { isSerializable, plainCopy } from './find-unserializable.ts'
 import { type ControlLimits, type Decoded, type Refusal, validateMsgpack } from './msgpack-validator.ts'
 
@@ -14,6 +10,23 @@ const packr = new Packr(packOptions)
 const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: true, int64AsType: 'number', copyBuffers: true })
 /** Short messages are read from here, because a new buffer and its DataView for each would be slow. */
 const scratch = new Uint8Array(2048)
+
+const [STR_8, EXT_8] = [0xd9, 0xc7]
+const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
+addExtension({ type: 0xef, unpack: (rest: Uint8Array) => `\ufeff${utf8.decode(rest.subarray(2))}` })
+
+/**
+ * In browsers, msgpackr drops a byte order mark at the start of a long string. So this turns the string into the extension
+ * above, whose type is the mark's first byte. The payload is then one byte shorter.
+ */
+function keepBom(bytes: Uint8Array, at: number): void {
+  const form = (bytes[at] ?? 0) - STR_8
+  if (form < 0) return
+  bytes[at] = EXT_8 + form
+  let digit = at + 2 ** form
+  while (bytes[digit] === 0) bytes[digit--] = 0xff
+  bytes[digit] = (bytes[digit] ?? 0) - 1
+}
 
 /** Encodes plain data. For any other value it throws, or returns bytes that `check` refuses. */
 export function pack(value: unknown): Uint8Array {
@@ -30,7 +43,7 @@ export function unpack(bytes: Uint8Array, limits: ControlLimits): Decoded {
   // Work on a copy, because the scan mends strings, and msgpackr attaches a DataView to the bytes that it reads.
   const copy = bytes.length > scratch.length ? new Uint8Array(bytes.length) : scratch
   copy.set(bytes)
-  const refusal = validateMsgpack(copy.subarray(0, bytes.length), limits)
+  const refusal = validateMsgpack(copy.subarray(0, bytes.length), limits, keepBom)
   if (refusal !== undefined) return refusal
   try {
     const value: unknown = unpackr.unpack(copy, { end: bytes.length })

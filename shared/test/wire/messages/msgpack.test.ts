@@ -171,3 +171,9 @@ describe('pack and unpack', () => {
     expect(accepted).toBeLessThan(runs * 0.9)
   })
 })
+
+it.each([3, 31, 32, 65, 255, 256, 512, 3_000])('a string of %i bytes keeps its leading byte order marks', (length) => {
+  const text = '\ufeff'.repeat(length > 5 ? 2 : 1).padEnd(length - (length > 5 ? 4 : 2), 'a')
+  const value = ['before', text, { [text]: text, after: 'ä'.repeat(40) }]
+  expect(codec.unpack(codec.pack(value), CONTROL_LIMITS)).toEqual({ ok: true, value })
+})
