@@ -436,7 +436,7 @@ const cluster = {
   'cluster.dashboard.token': shard(
     'dashboard-token',
     token,
-    'lets other machines see these tables with this token of at least 16 characters',
+    'opens these tables with this token of at least 16 characters',
     { file: 'dashboard-token-file' },
   ),
 } satisfies Settings

@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, globSync } from 'node:fs'
 import { join as joinPath } from 'node:path'
 import { expect, it } from 'vitest'
 import { isRunning } from '../../src/processes/is-process-running.ts'
@@ -10,9 +10,11 @@ it('start shares only the game, also with shards, and the tunnel ends even if th
   const project = projectToShare()
   install(project, 'ngrok')
   // The build refuses source maps that contain the rules.
-  project.write({ 'vite.config.mjs': 'export default {}' })
+  const config = { build: { sourcemap: true, rolldownOptions: { output: { sourcemapExcludeSources: true } } } }
+  project.write({ 'vite.config.mjs': `export default ${JSON.stringify(config)}` })
   const build = project.run('build')
   expect(await build.exited, build.text()).toBe(0)
+  expect(globSync('dist/page/**/*.js.map', { cwd: project.folder })).not.toEqual([])
   for (const flags of [[], ['--shards', '2']]) {
     const { command, origin, id } = await share(project, 'start', ...flags)
     await expectOnlyTheGame(project, origin)

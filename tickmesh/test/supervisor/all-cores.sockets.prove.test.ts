@@ -13,8 +13,7 @@ vi.setConfig({ testTimeout: 240_000 })
 
 it('a wrong option or a taken port gets one line, and rubbish or a broken build disturbs no match', async () => {
   const project = await builtProject()
-  // Kept matches would not drain.
-  const { command, page, fill, whole, pids } = await startMachine(project, '--no-keep-matches')
+  const { command, page, fill, whole } = await startMachine(project)
   const { port } = new URL(page)
   for (const [flags, line] of [
     [['--shards', '0'], 'must be auto'],
@@ -35,6 +34,12 @@ it('a wrong option or a taken port gets one line, and rubbish or a broken build 
   await command.prints(/cannot start: Error: broken.*roll-failed/s)
   await whole()
   await goOn()
+})
+
+it('the shards end if their supervisor is killed during a drain', async () => {
+  // Kept matches would not drain.
+  const { command, fill, pids } = await startMachine(await builtProject(), '--no-keep-matches')
+  await fill()
   command.process.kill('SIGTERM')
   await command.prints(/Players may finish/)
   command.process.kill('SIGKILL')

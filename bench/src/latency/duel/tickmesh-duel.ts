@@ -82,11 +82,11 @@ async function join(
   const url = `ws://127.0.0.1:${port}/`
   const room = await joinOver(game, await connectWebSocket(url, { scheduler: host }), host, {
     development: false,
-    redial({ signal }) {
-      redials++
-      return connectWebSocket(url, { scheduler: host, signal })
-    },
+    redial: ({ signal }) => connectWebSocket(url, { scheduler: host, signal }),
     sample: () => ({ ...keysAfter(turns), aim: aimAt(ownY, rivalY) }),
+  })
+  room.onConnection(({ attempt }) => {
+    if (attempt === 1) redials++
   })
   room.onFrame(({ player }) => {
     ownY = player.ownedBy(room.seat)?.y ?? 0
