@@ -12,8 +12,12 @@ const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: true, int64AsTyp
 const scratch = new Uint8Array(2048)
 
 const [STR_8, EXT_8] = [0xd9, 0xc7]
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
-addExtension({ type: 0xef, unpack: (rest: Uint8Array) => `\ufeff${utf8.decode(rest.subarray(2))}` })
+/** This package compiles without the types of Node and browsers. */
+declare const TextDecoder: new (label: string, options: { ignoreBOM: true }) => { decode(bytes: Uint8Array): string }
+addExtension({
+  type: 0xef,
+  unpack: (rest: Uint8Array) => `\ufeff${new TextDecoder('utf-8', { ignoreBOM: true }).decode(rest.subarray(2))}`,
+})
 
 /**
  * In browsers, msgpackr drops a byte order mark at the start of a long string. So this turns the string into the extension
