@@ -3,13 +3,15 @@ import { GCProfiler } from 'node:v8'
 
 /** Reading the CPU time costs as much as a short task, so it is read only this often. */
 const READ_EVERY_MS = 1
+/** A shorter task keeps the time of its garbage collection. */
+const LONG_MS = 200
 
 const collections = new GCProfiler()
 collections.start()
 let readAtMs = performance.now()
 let readCpuMs = cpuMs()
 
-/** Returns how long the task took, in ms, without major garbage collections and the wait for a core. */
+/** Returns how long the task took, in ms, without the time for which the process waited for a core. */
 export function timeTask(task: () => void): number {
   const fromMs = performance.now()
   task()
@@ -19,14 +21,15 @@ export function timeTask(task: () => void): number {
   const waitedMs = Math.max(0, toMs - readAtMs - (nowCpuMs - readCpuMs))
   readAtMs = toMs
   readCpuMs = nowCpuMs
-  return Math.max(0, toMs - fromMs - waitedMs - majorCollectionsMs())
+  const ms = toMs - fromMs - waitedMs
+  return Math.max(0, ms < LONG_MS ? ms : ms - lastMajorCollectionMs())
 }
 
-/** Since the last call. All shards share one heap, and a pause of seconds would get the shard that it hits removed. */
-function majorCollectionsMs(): number {
-  const major = collections.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact')
+/** All shards share one heap. At 100 shards, to collect it takes seconds, and the others would remove the shard that waits. */
+function lastMajorCollectionMs(): number {
+  const last = collections.stop().statistics.findLast(({ gcType }) => gcType === 'MarkSweepCompact')
   collections.start()
-  return major.reduce((sum, { cost }) => sum + cost, 0) / 1000
+  return (last?.cost ?? 0) / 1000
 }
 
 function cpuMs(): number {
