@@ -5,7 +5,7 @@ WORKDIR /build
 COPY . .
 RUN npm ci
 # Writes the package `tickmesh` into lib, and the arena with its page into examples/arena/dist.
-RUN node --conditions=source --import tsx examples/arena/src/build.ts
+RUN node --conditions=source examples/arena/src/build.ts
 # Only authors need the starters, the types, and the client for `tickmesh dev`.
 RUN rm -r lib/starters lib/bundle/client && find lib -name '*.d.ts' -delete
 

@@ -3,6 +3,7 @@
  * of `npm run build`, or gets a copy of its own. A hash of the sources says whether a build is up to date.
  */
 import { execFile } from 'node:child_process'
+import { createHash } from 'node:crypto'
 import {
   cpSync,
   existsSync,
@@ -10,21 +11,19 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
-import { basename, join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
-import { hashOf, writeAtomically } from '../scripts/loader/cache.mjs'
 import { isRunning } from '../tickmesh/src/processes/is-process-running.ts'
 import { BUILT_SERVER } from '../tickmesh/src/project/build-output-paths.ts'
 
 // These paths start at an example's folder, which may be in another checkout.
 const COMMAND = '../../tickmesh/src/cli/main.ts'
-const LOADER = '../../scripts/load-sources.mjs'
 const CACHE = '../../node_modules/.cache/tickmesh-examples'
 const FRAMEWORK = [
   ...['shared', 'server', 'client-sdk', 'tickmesh'].flatMap((name) => [`${name}/src`, `${name}/package.json`]),
@@ -36,6 +35,18 @@ const HASH_FILE = `${BUILT_SERVER}/sources.hash`
 const NOT_COPIED = new Set(['dist', 'node_modules', 'test', 'data', '.turbo', 'tsconfig.json'])
 
 const sourcesOf = (root: string) => readdirSync(root).filter((name) => !NOT_COPIED.has(name))
+
+function hashOf(inputs: readonly (string | Buffer)[]): string {
+  return inputs.reduce((hash, input) => hash.update(input).update('\0'), createHash('sha1')).digest('hex')
+}
+
+/** Another process may read the file at any time, and must never see half of it. */
+function writeAtomically(file: string, content: Buffer): void {
+  const unfinished = `${file}.${process.pid}`
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(unfinished, content)
+  renameSync(unfinished, file)
+}
 
 /** Returns the path and the content of each file at or below `path`. */
 function filesAt(root: string, path: string): [string, Buffer][] {
@@ -52,8 +63,7 @@ const isBuiltFrom = (project: string, hash: string) => filesAt(project, HASH_FIL
 
 /** Builds the example in `root`, or a copy of it, into its `dist`. */
 export async function buildExample(root: string, project = root, hash = hashOfSources(root)): Promise<void> {
-  const loader = pathToFileURL(join(root, LOADER)).href
-  const args = ['--conditions=source', '--import', loader, join(root, COMMAND), 'build']
+  const args = ['--conditions=source', join(root, COMMAND), 'build']
   rmSync(join(project, HASH_FILE), { force: true })
   await promisify(execFile)(process.execPath, args, { cwd: project, env: { ...process.env, NODE_ENV: 'production' } })
   // After an edit during the build, the result may match neither version of the sources.
@@ -81,7 +91,11 @@ export async function builtExample(root: string): Promise<string> {
   }
   if (process.stdout.isTTY) console.log('Building …')
   await buildExample(root, copy, hash)
-  if (isBuiltFrom(copy, hash)) writeAtomically(cache, serialize({ key, files: filesAt(copy, 'dist') }))
+  try {
+    if (isBuiltFrom(copy, hash)) writeAtomically(cache, serialize({ key, files: filesAt(copy, 'dist') }))
+  } catch {
+    // Windows does not replace a cache that another process is reading. The next start builds again.
+  }
   return copy
 }
 

@@ -23,9 +23,9 @@ const reading = [
   { name: 'unused code (knip)', command: 'knip' },
   {
     name: 'reference',
-    command: 'node --conditions=source --import ./scripts/load-sources.mjs scripts/reference/main.ts --check',
+    command: 'node --conditions=source scripts/reference/main.ts --check',
   },
-  { name: 'code rules', command: 'node --import ./scripts/load-sources.mjs scripts/checks/code-rules.ts' },
+  { name: 'code rules', command: 'node scripts/checks/code-rules.ts' },
 ]
 /** Runs after the other steps, because it replaces the folders `dist`, to which imports may lead. */
 const build = {

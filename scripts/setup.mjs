@@ -3,7 +3,7 @@
  * Prepares a clone: installs the npm packages if they are missing, or if they were installed for another lock file
  * or platform. npm scripts that need packages run this first. It may import only Node's own modules.
  * `--browser` also installs a Chromium for the browser tests. `--servers` unpacks the proxies, `promtool`, etcd,
- * PostgreSQL, PgBouncer and Serf, which the long tests run. `npm run prove` installs what its own tests need.
+ * PostgreSQL, PgBouncer and Serf, which `npm run prove` runs. `--release` installs these, and all other browsers and servers.
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -11,7 +11,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ensureChromium } from './install/chromium.mjs'
-import { ensureServers } from './install/servers.mjs'
+import { ensureOtherBrowsers } from './install/other-browsers.mjs'
+import { ensureServers, SERVER_PROGRAMS } from './install/servers.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const stampFile = join(root, 'node_modules', '.tickmesh-setup')
@@ -75,8 +76,13 @@ try {
   const isReady = existsSync(stampFile) && readFileSync(stampFile, 'utf8') === wantedStamp()
   if (!isReady) install()
   if (process.platform === 'win32') provideExec()
-  if (process.argv.includes('--browser')) console.log(`[setup] browser: ${ensureChromium()}`)
-  if (process.argv.includes('--servers')) console.log(`[setup] servers: ${ensureServers().join(', ')}`)
+  if (process.argv.includes('--browser')) ensureChromium()
+  if (process.argv.includes('--servers')) ensureServers()
+  if (process.argv.includes('--release')) {
+    ensureChromium()
+    ensureOtherBrowsers()
+    ensureServers(SERVER_PROGRAMS)
+  }
 } catch (error) {
   console.error(`[setup] ${error instanceof Error ? error.message : error}`)
   process.exitCode = 1

@@ -35,7 +35,7 @@ jobs:
       - uses: actions/configure-pages@v6
         id: pages
       - run: npm pack
-      - run: node --import tsx scripts/release/pack.ts tickmesh-*.tgz "$RUNNER_TEMP/packages"
+      - run: node scripts/release/pack.ts tickmesh-*.tgz "$RUNNER_TEMP/packages"
         env:
           DOCS_URL: ${{ steps.pages.outputs.base_url }}/
       - uses: actions/upload-artifact@v7

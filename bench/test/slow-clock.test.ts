@@ -18,7 +18,7 @@ it('with a factor of 4, timers take four times as long, and both clocks run at a
     wait(50)
     setTimeout(() => {}, 50)
     console.log(JSON.stringify(clocks().map((ms, at) => ms - before[at])))`
-  const printed = execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script])
+  const printed = execFileSync(process.execPath, ['--input-type=module', '-e', script])
   const [realMs, ownMs, wallMs] = JSON.parse(String(printed))
   expect(ownMs).toBe(100)
   expect(Math.round(realMs / ownMs)).toBe(4)

@@ -1,6 +1,5 @@
 import { NETWORK_PROFILES } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { LINKS } from '../../tickmesh/src/traces/network-conditions.ts'
 import { playPractice } from '../src/quality/networks/target-practice.ts'
 import { timelinePlot } from '../src/quality/networks/timeline-plot.ts'
@@ -22,20 +21,16 @@ it('the fixed buffer meets the same stalls as the adaptive one, and does not rea
   expect(text).not.toContain('NaN')
 })
 
-describe.each(LINKS)(
-  'a game that cannot run late inputs, over %s links',
-  { tags: ['long'], meta: rotating(2) },
-  (link) => {
-    it.each(NETWORK_PROFILES)('on %s, each 25 ms above the fixed buffers gains a point of hits', async (profile) => {
-      const condition = { link, profile, rttMs: 0, jitterMs: 0, lossPct: 0 }
-      const play = async (buffer: 'adaptive' | 'fixed') =>
-        (await playPractice({ condition, buffer, guessed: true, seed: 1, seconds: 120 })).figures
-      const [adaptive, fixed] = [await play('adaptive'), await play('fixed')]
-      const gainedPoints = adaptive.hitsPct - fixed.hitsPct
-      expect(adaptive.latencyMs).toBeLessThanOrEqual(fixed.latencyMs + 25 * Math.max(0, gainedPoints))
-      // Shorter buffers alone would pass that, and lose shots and inputs.
-      expect(gainedPoints).toBeGreaterThan(-1)
-      expect(adaptive.lateInputsPct).toBeLessThan(fixed.lateInputsPct + 1)
-    })
-  },
-)
+describe.each(LINKS)('a game that cannot run late inputs, over %s links', { tags: ['long'] }, (link) => {
+  it.each(NETWORK_PROFILES)('on %s, each 25 ms above the fixed buffers gains a point of hits', async (profile) => {
+    const condition = { link, profile, rttMs: 0, jitterMs: 0, lossPct: 0 }
+    const play = async (buffer: 'adaptive' | 'fixed') =>
+      (await playPractice({ condition, buffer, guessed: true, seed: 1, seconds: 120 })).figures
+    const [adaptive, fixed] = [await play('adaptive'), await play('fixed')]
+    const gainedPoints = adaptive.hitsPct - fixed.hitsPct
+    expect(adaptive.latencyMs).toBeLessThanOrEqual(fixed.latencyMs + 25 * Math.max(0, gainedPoints))
+    // Shorter buffers alone would pass that, and lose shots and inputs.
+    expect(gainedPoints).toBeGreaterThan(-1)
+    expect(adaptive.lateInputsPct).toBeLessThan(fixed.lateInputsPct + 1)
+  })
+})

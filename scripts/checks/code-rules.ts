@@ -8,8 +8,6 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { lockViolations } from '../package/lock-file.ts'
 import { packageFieldProblems } from '../package/package-fields.ts'
-import { readTimes } from '../prove/recorded-times.ts'
-import { readSources } from '../rigs/test-files.ts'
 import { outdatedWalks, unknownTypes } from './architecture-walks.ts'
 import { switchedBehaviour } from './build-switches.ts'
 import { overBudget } from './doc-budgets.ts'
@@ -19,7 +17,6 @@ import { largeFiles, largeTypes } from './large-parts.ts'
 import { importsAgainstTheOrder } from './layers.ts'
 import { publicNameProblems } from './public-names.ts'
 import type { SourceFile } from './source-file.ts'
-import { overTimeBudget } from './test-budgets.ts'
 
 interface Rule {
   readonly name: string
@@ -31,7 +28,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 /** Folders with pure code: clocks, timers, randomness and sockets are passed in. */
 const pureFolders =
   /^(shared\/src(?!\/options\/check-options)|server\/src\/(tick|store|room|features|interest|cluster\/(core|tie-breaker|gossip|membership|consensus|ownership|lobby|clock-sync|matchmaking|node|standby|migration|hosting)))\//
-const sources = /^(shared|server|client-sdk|tickmesh|bench|examples\/[^/]+)\/(.+\/)?src\/.*\.tsx?$/
+const sources = /^(shared|server|client-sdk|tickmesh|bench|test\/simulation|examples\/[^/]+)\/(.+\/)?src\/.*\.tsx?$/
 const forbiddenInPure =
   /\bDate\.now\b|\bnew Date\b|\bperformance\.now\b|\bMath\.random\b|\b(set(Timeout|Interval|Immediate)|queueMicrotask)\(|\bconsole\.\w/
 const switchedOff = /@ts-(ignore|nocheck|expect-error)|biome-ignore|\bas any\b/
@@ -157,10 +154,6 @@ const rules: readonly Rule[] = [
   { name: 'ARCHITECTURE.md names types that exist', check: unknownTypes },
   { name: 'links in the docs lead somewhere', check: (files) => brokenLinks(root, files) },
   { name: 'the README has at most 100 lines', check: overBudget },
-  {
-    name: '`npm test` and `.ci/run` keep their budgets, by the recorded times',
-    check: () => overTimeBudget(readSources(root), readTimes(root)),
-  },
   {
     name: 'the root package has the entries and dependencies of the packages in it',
     check: () => packageFieldProblems(root),

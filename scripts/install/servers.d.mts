@@ -15,9 +15,7 @@ export type ServerProgram =
   | 'kube-apiserver'
 
 export const SERVER_PROGRAMS: readonly ServerProgram[]
-/** Returns the path of a program, if this machine has it. */
-export function locateServer(name: ServerProgram): string | undefined
-/** The same, for tests and benches. Throws if `npm run prove` has not tried to install the program. */
+/** Returns the path of a program on this machine, if there is one. */
 export function findServer(name: ServerProgram): string | undefined
 /** Returns the environment in which these programs find their libraries. */
 export function serverEnvironment(): NodeJS.ProcessEnv

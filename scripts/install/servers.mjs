@@ -59,22 +59,12 @@ function postgresFolders(root) {
  * @param {ServerProgram} name
  * @returns {string | undefined}
  */
-export function locateServer(name) {
+export function findServer(name) {
   const folders = ['/usr/sbin', '/usr/bin'].flatMap((folder) => [folder, join(unpacked, folder)])
   if (name in CONDA_PACKAGES) folders.push(join(conda, name, 'bin'))
   if (name === 'postgres') folders.push(...postgresFolders('/'), ...postgresFolders(unpacked))
   const candidates = [...candidatesInPath([name]), ...folders.map((folder) => join(folder, name))]
   return configuredProgram(variableOf(name), remedy(name)) ?? candidates.find(isExecutable)
-}
-
-/**
- * Like `locateServer`, for tests and benches. Throws if `npm run prove` has not tried to install the program.
- * @param {ServerProgram} name
- */
-export function findServer(name) {
-  if (process.env.PLANNED_PROGRAMS?.split(',').includes(name) === false)
-    throw new Error(`The test plan lacks ${name}. Write '${name}' as a string in the test file or in its rig.`)
-  return locateServer(name)
 }
 
 /**
@@ -147,7 +137,7 @@ function unpackWithNewLists(names) {
  * @param {readonly ServerProgram[]} names
  */
 export function ensureServers(names = DEBIAN_PROGRAMS) {
-  const lacking = () => names.filter((name) => locateServer(name) === undefined)
+  const lacking = () => names.filter((name) => findServer(name) === undefined)
   const lackingOf = (/** @type {Record<string, string>} */ packages) =>
     Object.entries(packages).filter(([program]) => lacking().some((name) => name === program))
   for (const [, name] of lackingOf(PACKAGES)) unpack(name, [])
@@ -159,7 +149,7 @@ export function ensureServers(names = DEBIAN_PROGRAMS) {
       runLoudly('servers', 'micromamba', [...create, join(conda, program), name])
   for (const name of lacking())
     console.error(`[servers] there is no ${name}, so tests that need a real one will be skipped. ${remedy(name)}`)
-  return names.map(locateServer).filter((path) => path !== undefined)
+  return names.map(findServer).filter((path) => path !== undefined)
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(ensureServers().join('\n'))

@@ -1,6 +1,6 @@
 /** Lists, hashes and copies the files of a checkout. It needs no git, so it also works in a copy. */
 import { createHash } from 'node:crypto'
-import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
 
 /** Tests may write here, each under a name of its own. Tools keep their caches in the dot folders of node_modules. */
@@ -28,18 +28,6 @@ export function hashOfFiles(root: string, paths: readonly string[]): string {
   const hash = createHash('sha256')
   for (const path of paths) hash.update(`\0${path}\0`).update(readFileSync(join(root, path)))
   return hash.digest('hex').slice(0, 16)
-}
-
-/** Returns a function that lists the paths that were added, written or removed since its last call. */
-export function watchCheckout(root: string): () => string[] {
-  const writtenAt = (path: string) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs
-  const look = () => new Map(pathsIn(root).map((path) => [path, PACKAGE.test(path) ? 0 : writtenAt(path)]))
-  let now = look()
-  return () => {
-    const before = now
-    now = look()
-    return [...new Set([...before.keys(), ...now.keys()])].filter((path) => before.get(path) !== now.get(path))
-  }
 }
 
 /**

@@ -3,7 +3,7 @@ import { afterAll, beforeEach } from 'vitest'
 
 /**
  * Like `beforeAll(start)` with `afterAll(end)`. But a test that fails may leave anything behind, such as a dead shard.
- * So the next test, or the second try, gets a new set-up. A test must therefore not need what an earlier one did.
+ * So the next test gets a new set-up. A test must therefore not need what an earlier one did.
  * `end` is also called if `start` has thrown.
  */
 export function shareUntilFailure(start: () => Promise<unknown>, end: () => unknown, timeoutMs?: number): void {

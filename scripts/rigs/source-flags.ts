@@ -1,11 +1,5 @@
-const LOADER = new URL('../load-sources.mjs', import.meta.url).href
-
 /** The flags with which a test or a bench starts Node on a program of this repository. */
-export const SOURCE_FLAGS = ['--conditions=source', '--import', LOADER]
-/** The same, but each file stays a module of its own, as in the published package. The program starts more slowly. */
-export const UNBUNDLED_FLAGS = ['--conditions=source', '--import', `${LOADER}?unbundled`]
-/** The same, but the packages' `#imports` lead to the code of a production client. */
-export const PRODUCTION_FLAGS = ['--conditions=source', '--import', `${LOADER}?unbundled&production`]
+export const SOURCE_FLAGS = ['--conditions=source']
 /** A program that serves a few players for some seconds would spend more time on optimizing its code than that saves. */
 export const LIGHT_LOAD_FLAGS = ['--no-opt', '--single-threaded-gc']
 export const FOR_LIGHT_LOAD = [...SOURCE_FLAGS, ...LIGHT_LOAD_FLAGS]

@@ -3,7 +3,6 @@ import { clamp, defineGame, entityRef, NO_ENTITY, parentRef, press, publicInput,
 import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { wayBack } from './kitchen.ts'
 
 const physics = physics2d({})
@@ -43,7 +42,7 @@ async function play(kind: 'fixed' | 'hinge', rttMs: number, onJoin, measure) {
   return { lab, ann, move }
 }
 
-describe.each([20, 200])('at a round trip of %i ms', { meta: rotating(2) }, (rttMs) => {
+describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
   it.each(['fixed', 'hinge'] as const)('a %s joint is closed on both screens', { tags: ['long'] }, async (kind) => {
     const gaps: number[] = []
     const onJoin = (room, { seat }) => {

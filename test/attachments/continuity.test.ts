@@ -3,7 +3,7 @@
 import * as fc from 'fast-check'
 import { float32 } from 'tickmesh'
 import { describe, expect, it, vi } from 'vitest'
-import { rotating, searchRounds } from '../../scripts/rigs/rounds.ts'
+import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { KillCamSmoothing } from '../../shared/src/attachments/kill-cam-smoothing.ts'
 import { longestStride, playCourse, RADIUS, RUN_STEP } from './course.ts'
 import { expectContinuous, LIFT_STEP, liftsGame, longestJump, MODES, playLifts, stepsOf } from './lifts.ts'
@@ -46,14 +46,12 @@ async function expectNoJump(mode, acts, rttMs: number): Promise<void> {
   }
 }
 
-const searches = rotating(5)
-
 describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
   it('boarding, jumping, leaving and corrections make a hero jump on no screen', LONG, () =>
     expectNoJump(mode, TOUR, 100),
   )
 
-  it('no other sequence of them does', { ...LONG, meta: searches }, async () => {
+  it('no other sequence of them does', LONG, async () => {
     const property = fc.property(actions, fc.constantFrom(100, 160, 40), (acts, rttMs) =>
       expectNoJump(mode, acts, rttMs),
     )

@@ -2,7 +2,7 @@
 import { openJournal, Replay } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { rotating, searchSeed } from '../../scripts/rigs/rounds.ts'
+import { searchSeed } from '../../scripts/rigs/rounds.ts'
 import { generateRange, INTERESTS, isHidden, MODES, type Range, SHOOTER, TYPES } from './generated-range.ts'
 
 /** Entities move by 2 to 10 in a tick, and a hitbox has the radius 2. */
@@ -160,10 +160,5 @@ const ranges: Range[] = MODES.flatMap((mode) =>
 it('a shot is judged in the frame that was drawn', () =>
   expectHitAsDrawn({ mode: 'drones', interest: 'hitsHidden', hasParents: true, seed: 100 }))
 
-// Each mode of prediction has a matrix of its own, so that all of them run at every commit.
 for (const mode of MODES)
-  it.each(ranges.filter((range) => range.mode === mode))(
-    'so it is with %j',
-    { tags: ['long'], meta: rotating(6) },
-    expectHitAsDrawn,
-  )
+  it.each(ranges.filter((range) => range.mode === mode))('so it is with %j', { tags: ['long'] }, expectHitAsDrawn)

@@ -3,12 +3,11 @@ import { defineBots, defineGame, entityRef, fixed, int, linear, parentRef, press
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { gapsOf, Kitchen, kitchenGame, wayBack } from './kitchen.ts'
 
 const INTEREST = { interest: { grid: { radius: 50, around: ['cook'] } } }
 
-describe.each([20, 200])('at a round trip of %i ms', { meta: rotating(2) }, (rttMs) => {
+describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
   it.each([
     ['', {}, {}],
     [', with interest', {}, INTEREST],

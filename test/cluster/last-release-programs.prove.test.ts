@@ -66,7 +66,7 @@ describe.skipIf(!hasLastRelease)("with today's packages, the last release's", ()
     }
     for (const path of UPGRADED_FILES) cpSync(new URL(`../../${path}`, import.meta.url), join(folder, path))
     for (const [path, edit] of STEPS) writeFileSync(join(folder, path), edit(readFileSync(join(folder, path), 'utf8')))
-    const failure = await failureOf(folder, ['docs/test/guide.test.ts'])
+    const failure = await failureOf(folder, ['docs/test/guide.prove.test.ts'])
     if (failure !== undefined) expect.fail(failure)
   })
 })

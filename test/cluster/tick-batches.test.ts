@@ -1,6 +1,5 @@
 /** A room that runs its ticks in groups moves to another shard, or is taken over by it. */
 import { expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { makeTurrets, type Turrets, turretRules } from '../games/turret-game.ts'
 import { MigratingMatch, type Played } from './migrating-match.ts'
 
@@ -39,7 +38,7 @@ async function start(rttMs: number) {
 
 it.each([10, 200])(
   'a planned move makes no grouped input late, with a round trip of %i ms',
-  { tags: ['long'], meta: rotating(2) },
+  { tags: ['long'] },
   async (rttMs) => {
     const { match, second } = await start(rttMs)
     const before = match.players.map(({ stats: { lateInputs, ownCorrections } }) => ({ lateInputs, ownCorrections }))

@@ -4,7 +4,7 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 import * as fc from 'fast-check'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating, searchRounds } from '../../scripts/rigs/rounds.ts'
+import { searchRounds } from '../../scripts/rigs/rounds.ts'
 import { mahimahiLink } from '../../tickmesh/src/traces/mahimahi-link.ts'
 import { bandwidthLink } from '../../tickmesh/src/traces/sampled-trace-replay.ts'
 import { type Network, openLab, playOver, SHOTS } from './link-match.ts'
@@ -71,7 +71,7 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
     ),
   )(
     'on a %s uplink that falls to %i kbit/s, with a wait of %i ms, and grouped ticks: %s',
-    { tags: ['long'], meta: rotating(8) },
+    { tags: ['long'] },
     async (kind, kbit, maxInputWaitMs, groupsTicks) => {
       const bottleneck = () => BOTTLENECKS[kind](kbit / 8)
       await expectNoWorse({ ...clean, rttMs: 20, groupsTicks, maxInputWaitMs, bottleneck })

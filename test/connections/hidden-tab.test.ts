@@ -4,7 +4,6 @@ import { axis, defineGame, fixed, int, press } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const gameAt = (tickRate: number, snapshotRate: number) =>
   defineGame({
@@ -167,6 +166,6 @@ const SETUPS = Object.entries(CHOICES).reduce(
 
 it.each(SETUPS)(
   'a hidden tab stays connected, holds no key, and plays on when it is shown: %j',
-  { tags: ['long'], meta: rotating(27) },
+  { tags: ['long'] },
   (setup) => hideAndShow(setup, 70_000),
 )

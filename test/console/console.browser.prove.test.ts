@@ -1,41 +1,14 @@
-/** Does each task of an operator in Chromium: on `quest` in each way to run a game, and on `strike`, which is in 3D. */
-import { describe } from 'vitest'
-import { findServer } from '../../scripts/install/servers.mjs'
-import { actionTasks } from './action-tasks.ts'
-import { characterTasks } from './character-tasks.ts'
-import { effectTasks } from './effect-tasks.ts'
-import { phoneTasks } from './phone-tasks.ts'
-import { playerTasks } from './player-tasks.ts'
-import { pastTasks } from './replay-buffer-tasks.ts'
-import { ConsoleRig, type Starter, type Way } from './rig.ts'
-import { roomTasks } from './room-tasks.ts'
-import { shellTasks } from './shell-tasks.ts'
+/** One task on one starter. console.browser.prove.test.ts has all the others. */
+import { expect, it } from 'vitest'
+import { ConsoleRig, SHOWN_NAME, TOKENS } from './rig.ts'
 
-const TASKS: Record<string, (rig: ConsoleRig) => void> = {
-  shell: shellTasks,
-  room: roomTasks,
-  players: playerTasks,
-  actions: actionTasks,
-  past: pastTasks,
-  character: characterTasks,
-  effects: effectTasks,
-}
+const rig = new ConsoleRig('quest', 'one server')
 
-/** What shards add to the console does not depend on the game. */
-const SETUPS: readonly (readonly [Starter, Way])[] = [
-  ['quest', 'one server'],
-  ['quest', 'two shards'],
-  ...(findServer('postgres') === undefined ? [] : [['quest', 'two shards on PostgreSQL'] as const]),
-  ['quest', 'dev'],
-  ['strike', 'one server'],
-  ['strike', 'dev'],
-]
-
-describe.each(SETUPS)('%s, %s,', (starter, way) => {
-  const rig = new ConsoleRig(starter, way)
-  // The shell shows nothing of a game's world.
-  for (const [name, tasks] of Object.entries(TASKS))
-    if (starter === 'quest' || name !== 'shell') describe(`${name}:`, () => tasks(rig))
-  if (starter === 'quest' && (way === 'one server' || way.endsWith('PostgreSQL')))
-    describe('phone:', () => phoneTasks(rig))
+it('an operator who only reads finds a player of a built game, sees its name as text, and cannot kick it', async () => {
+  await rig.join('den')
+  const page = await rig.open('', TOKENS.read)
+  await page.getByRole('link', { name: 'View rooms' }).click()
+  await page.getByRole('link', { name: 'den', exact: true }).click()
+  const row = page.locator('#room-players tr', { hasText: SHOWN_NAME })
+  expect(await row.getByRole('button', { name: 'Kick' }).isDisabled()).toBe(true)
 })

@@ -7,7 +7,6 @@ import { createLinkPair } from '@tickmesh/shared/internal'
 import { defineGame, type Game, NetError } from 'tickmesh'
 import { testMatch, testUpgrade } from 'tickmesh/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { RoomReplica } from '../../server/src/room/backup/room-replica.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
@@ -65,8 +64,6 @@ async function playing(first: Version, next = first, joinMs = 1_000) {
   return { rig, old, room, tap, run, kill, drain, levelThere }
 }
 
-const meta = rotating(2)
-
 describe.each([
   ['at once', () => LANE],
   ['by an async onCreate', () => Promise.resolve(LANE)],
@@ -75,7 +72,7 @@ describe.each([
 
   it.each(['kill', 'drain'] as const)(
     'goes on with the room after a %s of its shard, and clients do not get it again',
-    { tags: ['long'], meta },
+    { tags: ['long'] },
     async (fault) => {
       const match = await playing(version)
       const { room, tap, rig } = match

@@ -4,7 +4,6 @@ import { defineGame, defineRules, level } from 'tickmesh'
 import { playLocally } from 'tickmesh/local'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { strangersLevel } from '../../shared/test/wire/reference-level.ts'
 import { game, laneOf, RIGHT, rulesWith } from './lane-game.ts'
 import { PieceTap } from './piece-tap.ts'
@@ -20,7 +19,7 @@ describe('a client gets a large level', () => {
     ['datagrams', { rttMs: 100, jitterMs: 40, loss: 0.1, ordered: false }],
   ] as const)(
     'once, over %s with losses, and not again when it reconnects',
-    { tags: ['long'], meta: rotating(2) },
+    { tags: ['long'] },
     async (_name, lossy) => {
       const [lab, tap] = [labOf(), new PieceTap()]
       const room = await lab.join({ path: lossy, redials: () => lossy, tapClient: tap.wrap, sample: () => RIGHT })

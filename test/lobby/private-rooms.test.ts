@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { LobbyShards, Tab } from './lobby-shards.ts'
 
 const MINUTE_MS = 60_000
 
-describe.each([1, 2])('on %i shards, a room that a player makes for friends', { meta: rotating(2) }, (count) => {
+describe.each([1, 2])('on %i shards, a room that a player makes for friends', (count) => {
   it('stays private and keeps its mode until somebody joins, while the link is sent around', {
     tags: ['long'],
   }, async () => {

@@ -3,7 +3,6 @@ import type { Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { duelRules, makeDuel } from '../../bench/src/lab/duel.ts'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { LateServer } from './late-server.ts'
 
 async function start(ordered: boolean, server: { maxInputWaitMs?: number } = {}) {
@@ -66,7 +65,7 @@ async function start(ordered: boolean, server: { maxInputWaitMs?: number } = {})
 describe.each([
   ['a WebSocket', true],
   ['datagrams', false],
-])('on %s, play is normal', { meta: rotating(2) }, (_, ordered) => {
+])('on %s, play is normal', (_, ordered) => {
   it.each([
     [1, 200],
     [1, 300],

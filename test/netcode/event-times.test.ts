@@ -15,7 +15,6 @@ import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EventDeduplicator } from '../../client-sdk/src/events/event-deduplicator.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { FrozenLink } from './frozen-link.ts'
 
 const LONG = { tags: ['long'] }
@@ -206,7 +205,7 @@ describe('an event plays when its emitter is drawn', () => {
   ]
 
   describe.each([0, 1])('for an entity of seat %i', (owner) => {
-    it.each(MODES)('with %s', { ...LONG, meta: rotating() }, async (_, setup, carries) => {
+    it.each(MODES)('with %s', LONG, async (_, setup, carries) => {
       const { room, own, other, play } = await start(setup, carries)
       room.spawn('pot', { x: 100, owner, fuse: FUSE_TICKS + 20 })
       await play([])

@@ -8,7 +8,6 @@ import { angle, axis, defineGame, fixed } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const TURN = 0.11
 const PLACES = [100, 5_000] as const
@@ -47,7 +46,6 @@ const nearby: Rules<Jumps> = { ...rules, interest: { grid: { x: 'x', y: 'y', rad
 const turnOf = (from: number, to: number) => Math.atan2(Math.sin(to - from), Math.cos(to - from))
 
 describe('screens', () => {
-  const meta = rotating(2)
   for (const [name, which] of [
     ['that show everything', rules],
     ['that show what is near', nearby],
@@ -55,7 +53,6 @@ describe('screens', () => {
     for (const ordered of [true, false])
       it(`${name}, ${ordered ? 'over a WebSocket' : 'over datagrams'}, show no jump as a slide, and no angle that turns back`, {
         tags: ['long'],
-        meta,
       }, async () => {
         const lab = new Lab({ game, rules: which, seed: 3, graceMs: 10_000 })
         const path = { rttMs: 80, jitterMs: 30, ordered, loss: ordered ? 0 : 0.05 }

@@ -1,7 +1,7 @@
 /** A player who holds its inputs back on purpose gains little, and is reported. */
 import { axis, button, circle, defineGame, entityRef, fixed, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { loadTrace } from '../../tickmesh/src/traces/load-trace.ts'
 import { START, scriptedMatch, TICK_MS } from './late-inputs-rig.ts'
 
@@ -68,7 +68,7 @@ async function play(options = {}) {
 
 describe.each(['ordered', 'delayed'])(
   'on a link that is %s, a player with a lag switch',
-  { tags: ['long'], meta: rotating(2) },
+  { tags: ['long'] },
   (link) => {
     it('is never farther, and has never fired more often, than without it', async () => {
       const { flip, ticks } = await play({ link })
@@ -148,7 +148,7 @@ it.each([0, 100, 600])('no wait is longer than a maxInputWaitMs of %i', async (m
   expect(reports).toEqual([])
 })
 
-describe.each(['lte', 'wifi-poor'])('on %s', { tags: ['long'], timeout: 120_000, meta: rotating(2) }, (profile) => {
+describe.each(['lte', 'wifi-poor'])('on %s', { tags: ['long'], timeout: 120_000 }, (profile) => {
   it.each([true, false])('an honest player is seldom reported (ordered: %s)', async (ordered) => {
     // A profile repeats after ten minutes.
     const minutes = rounds(0.5, 10)

@@ -9,7 +9,6 @@ import { axis, button, defineGame, fixed, press, text } from '@tickmesh/shared'
 import { createLinkPair, type Link, type ShapeOf } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const place = () => fixed(-10_000, 10_000, 1 / 256)
 const game = defineGame({
@@ -97,7 +96,7 @@ describe('what happens in the last tick of a match', () => {
     for (const displayHz of [60, 0])
       it.each([120, 121, 122])(
         `is seen and heard before onClose, over ${name}, ${displayHz === 0 ? 'without' : 'with'} a display, in tick %i`,
-        { tags: ['long'], meta: rotating(3) },
+        { tags: ['long'] },
         async (endTick) => {
           const lab = new Lab({ game, rules: rulesWith((room) => room.close(), endTick), seed: endTick })
           const pages = [witness(await lab.join({ path, displayHz })), witness(await lab.join({ path, displayHz }))]
@@ -159,7 +158,7 @@ describe('what happens in the last tick of a match', () => {
   for (const spectateMs of [0, 1_000])
     it.each([180, 181, 182])(
       `reaches spectators, who see it ${spectateMs} ms later, in tick %i`,
-      { tags: ['long'], meta: rotating(3) },
+      { tags: ['long'] },
       async (endTick) => {
         const rules = rulesWith((room) => room.close(), endTick)
         const lab = new Lab({ game, rules, seed: 1, spectators: {} })

@@ -4,7 +4,6 @@ import { defineGame, int, press } from '@tickmesh/shared'
 import type { Link, ShapeOf } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { FrozenLink } from './frozen-link.ts'
 import { LateServer } from './late-server.ts'
 
@@ -123,14 +122,13 @@ async function pressThrough(stallsMs: readonly number[], gapMs: number, setting:
   return { states, dials }
 }
 
-/** Each stall has a matrix of its own, so that it runs with one kind of standby at every commit. */
-const STALLS = [600, 1_200, 2_000, 4_500, 7_000, 10_500].map((ms) => ({ ms, meta: rotating(3) }))
+const STALLS = [600, 1_200, 2_000, 4_500, 7_000, 10_500]
 const REPEATED_STALLS = [
   [300, 20],
   [1_300, 300],
   [1_300, 1_500],
   [2_500, 1_000],
-].map(([ms = 0, gapMs = 0]) => ({ ms, gapMs, meta: rotating(3) }))
+] as const
 
 describe.each([undefined, 'waits', 'passes on'] as const)('a player whose server is late (standby: %s)', (standby) => {
   const setting = standby === undefined ? {} : { standby }
@@ -143,14 +141,14 @@ describe.each([undefined, 'waits', 'passes on'] as const)('a player whose server
     expect(dials).toEqual(standby === undefined ? [''] : ['', STANDBY])
   })
 
-  for (const { ms, meta } of STALLS)
-    it(`does so through a stall of ${ms} ms`, { tags: ['long'], meta }, async () => {
+  for (const ms of STALLS)
+    it(`does so through a stall of ${ms} ms`, { tags: ['long'] }, async () => {
       await pressThrough([ms], 0, setting)
       await pressThrough([ms], 0, setting, false)
     })
 
-  for (const { ms, gapMs, meta } of REPEATED_STALLS)
-    it(`does so through stalls of ${ms} ms that are ${gapMs} ms apart`, { tags: ['long'], meta }, async () => {
+  for (const [ms, gapMs] of REPEATED_STALLS)
+    it(`does so through stalls of ${ms} ms that are ${gapMs} ms apart`, { tags: ['long'] }, async () => {
       const { states } = await pressThrough(Array(6).fill(ms), gapMs, setting)
       expect(states).toEqual([])
     })

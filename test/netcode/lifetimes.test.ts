@@ -6,7 +6,6 @@ import type { ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
 import { RecordingCursor } from '../../client-sdk/src/replay/recording-cursor.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const KINDS = ['straight', 'curved', 'stepped'] as const
 type Kind = (typeof KINDS)[number]
@@ -193,7 +192,7 @@ it.for<Setting>([
   { rules: { groupsTicks: true } },
   { rules: { interest } },
   { rules: { interest }, path: { ordered: false } },
-])('they do so with %j', { ...LONG, meta: rotating(3) }, async (setting) => {
+])('they do so with %j', LONG, async (setting) => {
   const played = await play(setting)
   expect(faultsOf(played)).toEqual([])
   expectJudgedAsDrawn(played)

@@ -1,7 +1,6 @@
 /** Outages in which only the player's messages are held up. */
 import { axis, defineGame, fixed, int, press } from 'tickmesh'
 import { beforeAll, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { Lab } from '../../tickmesh/src/testing/lab.ts'
 import { FrozenLink } from './frozen-link.ts'
 import { scriptedMatch } from './late-inputs-rig.ts'
@@ -71,23 +70,19 @@ it('does not repeat the values of all unanswered presses in each message', () =>
   expect(stats.waiting.bytesOut - stats.begun.bytesOut).toBeLessThan(1.2 * firstSecond)
 })
 
-it.each([20, 40, 70])(
-  'a run in a stall counts if it wakes an idle room, at a round trip of %d ms',
-  { meta: rotating(3) },
-  async (rttMs) => {
-    const lab = new Lab({ game, rules, seed: 1, development: false })
-    const [uplink, input] = [new FrozenLink(false), { run: 0 }]
-    await lab.join({ path: { rttMs }, room: 'main', sample: () => input, tapClient: uplink.tap, displayHz: 0 })
-    await lab.run(3_000)
-    const { lifecycle, match } = lab.host.runner.roomNamed('main')
-    expect(lifecycle.idle.isOn).toBe(true)
-    uplink.freeze()
-    input.run = 1
-    await lab.run(100)
-    input.run = 0
-    await lab.run(200)
-    uplink.thaw()
-    await lab.run(500)
-    expect(match.sim.world.byName.hero.ownedBy(1).x).toBe(6)
-  },
-)
+it.each([20, 40, 70])('a run in a stall counts if it wakes an idle room, at a round trip of %d ms', async (rttMs) => {
+  const lab = new Lab({ game, rules, seed: 1, development: false })
+  const [uplink, input] = [new FrozenLink(false), { run: 0 }]
+  await lab.join({ path: { rttMs }, room: 'main', sample: () => input, tapClient: uplink.tap, displayHz: 0 })
+  await lab.run(3_000)
+  const { lifecycle, match } = lab.host.runner.roomNamed('main')
+  expect(lifecycle.idle.isOn).toBe(true)
+  uplink.freeze()
+  input.run = 1
+  await lab.run(100)
+  input.run = 0
+  await lab.run(200)
+  uplink.thaw()
+  await lab.run(500)
+  expect(match.sim.world.byName.hero.ownedBy(1).x).toBe(6)
+})

@@ -3,7 +3,6 @@ import { defineGame, defineRules, stick } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it, vi } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import type { GamePhysics } from '../../tickmesh/src/physics/game-physics.ts'
 import { PerBodyInterpolation } from '../../tickmesh/src/physics/near-prediction/per-body-interpolation.ts'
 
@@ -100,7 +99,7 @@ const SETUPS: [string, Setup, number][] = [
 
 it.each(SETUPS)(
   'a client solves less of %s, and shows the same match',
-  { tags: ['long'], meta: rotating() },
+  { tags: ['long'] },
   async (_name, setup, share) => {
     const [exact, coasting] = [await playExactly(setup), await play(setup)]
     expect.soft(coasting.solved / exact.solved).toBeLessThan(share)

@@ -2,7 +2,6 @@
 import { openJournal, Replay } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
 import { percentile } from '../../bench/src/figures.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { RADIUS, type Spot, YardMatch } from './near-game.ts'
 
 interface Miss {
@@ -50,19 +49,15 @@ describe("ctx.seenBy with predict: 'near'", () => {
   it.each([
     ['', {}],
     [', also with interest management', { interest: { grid: { around: ['player'], radius: 1_000 } } }],
-  ] as const)(
-    'gives distant bodies exactly as drawn, and nearer ones within their radius%s',
-    { meta: rotating(2) },
-    async (_, rules) => {
-      const { errors } = await shoot(rules)
-      expect(errors(500, 950).length).toBeGreaterThan(30)
-      expect(percentile(errors(500, 950), 0.8)).toBe(0)
-      expect(Math.max(...errors(500, 950))).toBeLessThan(1)
-      expect(errors(0, 500).length).toBeGreaterThan(30)
-      // From the past to the present, these balls move by about a metre.
-      expect(percentile(errors(0, 500), 0.95)).toBeLessThan(RADIUS.ball)
-    },
-  )
+  ] as const)('gives distant bodies exactly as drawn, and nearer ones within their radius%s', async (_, rules) => {
+    const { errors } = await shoot(rules)
+    expect(errors(500, 950).length).toBeGreaterThan(30)
+    expect(percentile(errors(500, 950), 0.8)).toBe(0)
+    expect(Math.max(...errors(500, 950))).toBeLessThan(1)
+    expect(errors(0, 500).length).toBeGreaterThan(30)
+    // From the past to the present, these balls move by about a metre.
+    expect(percentile(errors(0, 500), 0.95)).toBeLessThan(RADIUS.ball)
+  })
 
   it('gives the same in a replay', { tags: ['long'] }, async () => {
     const chunks: Uint8Array[] = []

@@ -5,7 +5,6 @@ import { physics3d } from 'tickmesh/physics3d'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const flat = physics2d({ unitsPerMetre: 100 })
 const space = physics3d({ unitsPerMetre: 100, gravity: { x: 0, y: 0, z: 0 } })
@@ -131,35 +130,31 @@ describe('a teleport is one jump', () => {
   ] as const
 
   for (const kind of KINDS)
-    it.each(SCREENS)(
-      `with ${kind}, on a %s network, at %i Hz`,
-      { tags: ['long'], meta: rotating(2) },
-      async (path, displayHz) => {
-        const { lab, placesOf, teleport, plan } = await watch(kind, path, displayHz)
-        // The distance matters only with `predict: 'near'`, which is also the default of the game in 3D.
-        const distances = kind === 'near' || kind === '3D' ? [60, 110, 1_500] : [60]
-        const balls = [0, 1, 2].flatMap((owner) => distances.map((y) => ({ owner, y })))
-        for (const ball of balls) {
-          expect(await placesOf(ball, () => teleport(2_000))).toEqual([HOME, 2_000])
-          expect(await placesOf(ball, () => teleport(HOME + 30))).toEqual([HOME, HOME + 30])
-          expect(await placesOf(ball, () => plan(2_000))).toEqual([HOME, 2_000])
-          const twice = await placesOf(ball, async () => {
-            teleport(2_000)
-            await lab.run(34)
-            teleport(3_000)
-          })
-          // The screen may miss the place between.
-          expect(twice.filter((x) => x !== 2_000)).toEqual([HOME, 3_000])
-          const whileAway = await placesOf(ball, () => {
-            const [player] = lab.host.runner.roomNamed('main')?.seats.players ?? []
-            player?.connection.link.close({ code: 'CONNECTION_LOST', message: '' })
-            teleport(2_000)
-            return lab.run(1_500)
-          })
-          expect(whileAway).toEqual([HOME, 2_000])
-        }
-      },
-    )
+    it.each(SCREENS)(`with ${kind}, on a %s network, at %i Hz`, { tags: ['long'] }, async (path, displayHz) => {
+      const { lab, placesOf, teleport, plan } = await watch(kind, path, displayHz)
+      // The distance matters only with `predict: 'near'`, which is also the default of the game in 3D.
+      const distances = kind === 'near' || kind === '3D' ? [60, 110, 1_500] : [60]
+      const balls = [0, 1, 2].flatMap((owner) => distances.map((y) => ({ owner, y })))
+      for (const ball of balls) {
+        expect(await placesOf(ball, () => teleport(2_000))).toEqual([HOME, 2_000])
+        expect(await placesOf(ball, () => teleport(HOME + 30))).toEqual([HOME, HOME + 30])
+        expect(await placesOf(ball, () => plan(2_000))).toEqual([HOME, 2_000])
+        const twice = await placesOf(ball, async () => {
+          teleport(2_000)
+          await lab.run(34)
+          teleport(3_000)
+        })
+        // The screen may miss the place between.
+        expect(twice.filter((x) => x !== 2_000)).toEqual([HOME, 3_000])
+        const whileAway = await placesOf(ball, () => {
+          const [player] = lab.host.runner.roomNamed('main')?.seats.players ?? []
+          player?.connection.link.close({ code: 'CONNECTION_LOST', message: '' })
+          teleport(2_000)
+          return lab.run(1_500)
+        })
+        expect(whileAway).toEqual([HOME, 2_000])
+      }
+    })
 })
 
 describe.each(['near', 'no bodies'] as const)('with %s, a predicted teleport', (kind) => {
@@ -193,7 +188,7 @@ it('a body does not jump back when a snapshot confirms its predicted teleport', 
 
 it.each([0, 144])(
   'a body that is moved without `teleported()` jumps if the way is long, and else slides without flying on, at %i Hz',
-  { tags: ['long'], meta: rotating(2) },
+  { tags: ['long'] },
   async (displayHz) => {
     const { placesOf, change } = await watch('near', 'bad', displayHz)
     for (const owner of [0, 1, 2])

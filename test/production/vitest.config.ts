@@ -1,11 +1,11 @@
 /**
  * Runs tests in virtual time on the code that a built client has, and with it the server of an offline game.
- * production.test.ts starts it. For one file: `npx vitest run -c test/production/vitest.config.ts saves/item-transfers`.
+ * production.prove.test.ts starts it. For one file: `npx vitest run -c test/production/vitest.config.ts saves/item-transfers`.
  */
 import { fileURLToPath } from 'node:url'
 import { defaultServerConditions } from 'vite'
 import { defineConfig } from 'vitest/config'
-import { FOR_SHORT_RUNS, PRODUCTION_FLAGS } from '../../scripts/rigs/source-flags.ts'
+import { FOR_SHORT_RUNS, SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { FILES, LEFT_OUT } from './chosen-tests.ts'
 
 export default defineConfig({
@@ -20,9 +20,14 @@ export default defineConfig({
       './scripts/rigs/fixed-seed.ts',
       './test/production/check-variants.ts',
     ],
-    runner: './scripts/rigs/test-runner.ts',
-    env: { FULL_ROUNDS: 'no', ROTATION: process.env.ROTATION ?? '' },
-    execArgv: ['--min-semi-space-size=32', ...FOR_SHORT_RUNS, ...PRODUCTION_FLAGS],
+    env: { FULL_ROUNDS: 'no' },
+    execArgv: [
+      '--min-semi-space-size=32',
+      ...FOR_SHORT_RUNS,
+      ...SOURCE_FLAGS,
+      '--import',
+      new URL('production-imports.ts', import.meta.url).href,
+    ],
     // Node loads the tests and the packages itself, which is much faster than Vitest's loader.
     server: { deps: { external: [/\.ts$/] } },
     cache: false,

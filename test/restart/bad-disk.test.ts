@@ -1,6 +1,5 @@
 /** Nothing is confirmed beyond a journal that could still resume, and a stop uses its host's time. In virtual time. */
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { marketRig } from './market-rig.ts'
 
 const LONG = { tags: ['long'] }
@@ -41,7 +40,6 @@ async function onBadDisk(fault) {
 }
 
 /** These check players' connections, whatever made the output wait. Each runs on half of the disks at a commit. */
-const [reconnects, joins] = [rotating(2), rotating(2)]
 
 describe.each([
   ['hung', 'journal-slow'],
@@ -79,7 +77,7 @@ describe.each([
     expect(disk.opened).toBeLessThan(3)
   })
 
-  it('a player who reconnects meanwhile keeps the seat', { ...LONG, meta: reconnects }, async () => {
+  it('a player who reconnects meanwhile keeps the seat', LONG, async () => {
     const { rig, first, ann, answers, heal } = await onBadDisk(fault)
     first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
     await rig.run(45_000)
@@ -88,7 +86,7 @@ describe.each([
     expect([answers, ann.closed]).toEqual([[SOLD], undefined])
   })
 
-  it('a join waits, and one that times out leaves no seat taken', { ...LONG, meta: joins }, async () => {
+  it('a join waits, and one that times out leaves no seat taken', LONG, async () => {
     const { rig, first, enter, heal } = await onBadDisk(fault)
     await expect(enter('bob')).rejects.toMatchObject({ code: 'TIMED_OUT' })
     rig.time.at(rig.time.now() + 2_000, heal)

@@ -1,7 +1,6 @@
 /** The database decides which copy of a room may go on: after restored backups, steps of its clock, and evictions. */
 import { defineCharacter, defineGame, int, request } from 'tickmesh'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { rewriteRows } from '../../server/src/database/admin-save-edits.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
@@ -222,49 +221,45 @@ it('a room that has idled for a minute is not evicted just after a join', LONG, 
   expect([isLost(), saved('ann')]).toEqual([false, 0])
 })
 
-describe.each([25_000, HOUR_MS, -25_000, -HOUR_MS])(
-  "when the database's clock steps by %i ms",
-  { meta: rotating(2) },
-  (stepMs) => {
-    async function playing() {
-      const all = caves()
-      const us = all.region('inn')
-      const [ann, bob] = [await all.eu.join('ann'), await all.eu.join('bob'), await us.join('cid')]
-      await all.rig.run(8_000)
-      return { ...all, us, ann, bob }
-    }
+describe.each([25_000, HOUR_MS, -25_000, -HOUR_MS])("when the database's clock steps by %i ms", (stepMs) => {
+  async function playing() {
+    const all = caves()
+    const us = all.region('inn')
+    const [ann, bob] = [await all.eu.join('ann'), await all.eu.join('bob'), await us.join('cid')]
+    await all.rig.run(8_000)
+    return { ...all, us, ann, bob }
+  }
 
-    it.each([0, 2_500])(
-      'a room that renews %i ms late hands a player over',
-      stepMs === 25_000 ? {} : LONG,
-      async (lateMs) => {
-        const { rig, clock, eu, us, ann, bob, act } = await playing()
-        await act(ann, 'drop')
-        const untilMs = rig.time.now() + lateMs
-        eu.fault = () => rig.time.now() < untilMs && 'lost'
-        us.fault = (name) => name === 'take' && void Object.assign(clock, { aheadMs: stepMs })
-        expect([await act(await us.join('ann'), 'take'), await act(bob, 'take')]).toEqual([0, 2])
-      },
-    )
+  it.each([0, 2_500])(
+    'a room that renews %i ms late hands a player over',
+    stepMs === 25_000 ? {} : LONG,
+    async (lateMs) => {
+      const { rig, clock, eu, us, ann, bob, act } = await playing()
+      await act(ann, 'drop')
+      const untilMs = rig.time.now() + lateMs
+      eu.fault = () => rig.time.now() < untilMs && 'lost'
+      us.fault = (name) => name === 'take' && void Object.assign(clock, { aheadMs: stepMs })
+      expect([await act(await us.join('ann'), 'take'), await act(bob, 'take')]).toEqual([0, 2])
+    },
+  )
 
-    it.each(['join', 'edit'])('a dead server blocks each %s for about 15 s', LONG, async (how) => {
-      const { rig, clock, eu, us, edit } = await playing()
-      const fromMs = rig.time.now()
-      eu.server.kill()
-      await rig.run(20)
-      clock.aheadMs = stepMs
-      await (how === 'join' ? us.join('ann') : edit('player:main:ann'))
-      expect(Math.abs(rig.time.now() - fromMs - 15_500)).toBeLessThan(2_000)
-    })
+  it.each(['join', 'edit'])('a dead server blocks each %s for about 15 s', LONG, async (how) => {
+    const { rig, clock, eu, us, edit } = await playing()
+    const fromMs = rig.time.now()
+    eu.server.kill()
+    await rig.run(20)
+    clock.aheadMs = stepMs
+    await (how === 'join' ? us.join('ann') : edit('player:main:ann'))
+    expect(Math.abs(rig.time.now() - fromMs - 15_500)).toBeLessThan(2_000)
+  })
 
-    it('an operator who waits for a running world does not get it', LONG, async () => {
-      const { rig, clock, eu, edit } = caves({ lasting: true })
-      await eu.join('ann')
-      rig.time.at(18_100, () => Object.assign(clock, { aheadMs: stepMs }))
-      expect(await edit('room:cave:cave')).toEqual(['room:cave:cave'])
-    })
-  },
-)
+  it('an operator who waits for a running world does not get it', LONG, async () => {
+    const { rig, clock, eu, edit } = caves({ lasting: true })
+    await eu.join('ann')
+    rig.time.at(18_100, () => Object.assign(clock, { aheadMs: stepMs }))
+    expect(await edit('room:cave:cave')).toEqual(['room:cave:cave'])
+  })
+})
 
 it.each([0, 2, 9])(
   'a match that is set back loses no new message, if it sends %i before its player is back',

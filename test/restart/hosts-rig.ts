@@ -6,8 +6,6 @@ import { Lab } from 'tickmesh/testing/advanced'
 import { onTestFinished } from 'vitest'
 import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
 import { coinGame, coinRules } from '../../bench/src/saves/coins/coin-game.ts'
-import { SimDatabase } from '../../bench/src/simulate/sim-database.ts'
-import { SimDisk } from '../../bench/src/simulate/sim-disk.ts'
 import { CLUSTER_EVENTS } from '../../server/src/core/cluster-events.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
@@ -18,6 +16,8 @@ import { DeployHandover } from '../../server/src/journal/deploy-handover.ts'
 import { RestartCoordinator } from '../../server/src/journal/restart-coordinator.ts'
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { within } from '../../server/src/journal/timeouts.ts'
+import { SimDatabase } from '../simulation/src/sim-database.ts'
+import { SimDisk } from '../simulation/src/sim-disk.ts'
 
 const sqlite = await loadSqlite()
 /** How long a real server waits for its folder to close. */

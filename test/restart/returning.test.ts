@@ -1,9 +1,9 @@
 /** Who is back in which seat after a restart: players without a grace period, reloaded pages, and bots. */
 import { defineBots, defineCharacter, defineGame, defineRules, int, press, request } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { openTab } from '../../bench/src/simulate/play/tab.ts'
 import { connectAndJoin } from '../../client-sdk/src/join/join.ts'
 import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
+import { openTab } from '../simulation/src/play/tab.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 const game = defineGame({

@@ -2,7 +2,6 @@
 import { VirtualScheduler } from '@tickmesh/shared/internal'
 import { axis, circle, defineBots, defineCharacter, defineGame, fixed, int, press, request, watchable } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { DevMatches } from '../../server/src/dev/dev-matches.ts'
 import { RoomHost } from '../../server/src/host/room-host.ts'
 import { packCrash, unpackCrash } from '../../server/src/journal/crash-file.ts'
@@ -236,7 +235,7 @@ describe.each(Object.keys(SET_UPS))('with %s', (setUpName) => {
   ])
   it.each(rows)(
     'other rooms go on if %s %s, %d times (%o)',
-    { tags: ['long'], meta: rotating(16) },
+    { tags: ['long'] },
     async (place, mistake, times, traits = {}) => {
       const match = await faultyMatch(setUpName, place, mistake, times, traits)
       const tryTo = (promise) => promise?.catch(() => {})

@@ -3,7 +3,6 @@ import { packOrphanedData } from '@tickmesh/shared/internal'
 import { defineState, SeededRandom } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
@@ -222,15 +221,12 @@ it('each state of a room has a case here', () => {
   expect(Object.keys(CASES)).toEqual(Object.keys(ADOPTED_STATES))
 })
 
-/** An upgrade is a move, too, and a restart reads the same notes as a failover. So these ways need only some states. */
-const SAMPLED_WAYS: readonly string[] = ['move', 'restart']
-
 describe.each(ALL_WAYS)('by %s', (way) => {
   const names = Object.keys(ADOPTED_STATES) as (keyof typeof ADOPTED_STATES)[]
   // A room that ends is what goes to sleep.
   it.each(names.filter((name) => name !== 'CLOSING' || way !== 'waking'))(
     '%s goes on as long as it lasts',
-    { tags: ['long'], ...(SAMPLED_WAYS.includes(way) && { meta: rotating() }) },
+    { tags: ['long'] },
     async (name) => {
       const { yard, check, before } = await goOn(way, CASES[name])
       expect(yard.core).not.toBe(before)

@@ -2,7 +2,6 @@
 import { defineCharacter, defineGame, defineRules, int, list, textField } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 
 const game = defineGame({
   id: 'loot',
@@ -59,7 +58,7 @@ async function play(more: object) {
 }
 
 // Each turn has every limit and every place, and all turns together have every pair.
-describe.each([0, 1, 2, 3])('in turn %i, a player reaches', { meta: rotating() }, (turn) => {
+describe.each([0, 1, 2, 3])('in turn %i, a player reaches', (turn) => {
   const places = Object.keys(PLACES)
   const pairs = Object.keys(LIMITS).map((limit, at) => [limit, places[(at + turn) % places.length]])
   it.each(pairs)('%s in %s: nothing changes, all play on, and the log says so once', async (limit, place) => {

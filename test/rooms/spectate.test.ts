@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
 
 const PATH: Path = { rttMs: 60, jitterMs: 10 }
@@ -147,7 +147,7 @@ describe('a spectator', () => {
 
   it.each([0, 3_000])(
     'plays each effect once, and none as its own, %i ms behind',
-    { tags: ['long'], meta: rotating(2) },
+    { tags: ['long'] },
     async (delayMs) => {
       const match = new Match(33)
       await match.start()

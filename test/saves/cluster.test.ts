@@ -1,7 +1,6 @@
 /** Characters and lasting worlds on three shards, in virtual time. */
 import { defineCharacter } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
@@ -84,7 +83,6 @@ class Cluster {
 }
 
 /** Each of these runs one case with `lasting`, and the other without. */
-const [lostSaves, moves, olderShards] = [rotating(2), rotating(2), rotating(2)]
 
 describe.each([false, true])('with lasting: %s', (lasting) => {
   /** The room still has the first drop, and saves another one. */
@@ -98,7 +96,7 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
 
   it.each(['requests', 'answers'] as const)(
     'a standby continues a save whose %s were lost',
-    { tags: ['long'], meta: lostSaves },
+    { tags: ['long'] },
     async (loses) => {
       const cluster = await new Cluster({ lasting }).play()
       cluster.watch.loses = loses
@@ -115,7 +113,7 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
   it.each<[string, typeof town]>([
     ['a planned move', town],
     ['an upgrade', townGame({ build: 'two', mostWorth: 99 })],
-  ])('%s carries unsaved changes, and migrates the characters', { tags: ['long'], meta: moves }, async (_, game) => {
+  ])('%s carries unsaved changes, and migrates the characters', { tags: ['long'] }, async (_, game) => {
     // The coin was made of a character's gold, and the migration leaves its worth right.
     const next = { character: newer, upgrade: { keepCopies: true } }
     const cluster = await new Cluster({ lasting }, next, game).play()
@@ -127,7 +125,7 @@ describe.each([false, true])('with lasting: %s', (lasting) => {
 
   it.each([town, townGame({ build: 'two' })])(
     'a shard of build $build with older characters gets no match',
-    { tags: ['long'], meta: olderShards },
+    { tags: ['long'] },
     async (game) => {
       const cluster = await new Cluster({ lasting, character: newer }, { character: purse }, game).play(newer)
       const epoch = cluster.owner.rooms.epochOf('main')

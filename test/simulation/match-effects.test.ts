@@ -1,10 +1,10 @@
 /** Tests how the simulation checks the effects of a match, such as saved scores. */
 import { expect, it } from 'vitest'
-import { Invariants } from '../../bench/src/simulate/invariants.ts'
-import { MatchEffects } from '../../bench/src/simulate/play/match-effects.ts'
-import type { Beginning } from '../../bench/src/simulate/play/match-versions.ts'
-import { Matches } from '../../bench/src/simulate/play/matches.ts'
-import { Trace } from '../../bench/src/simulate/trace.ts'
+import { Invariants } from './src/invariants.ts'
+import { MatchEffects } from './src/play/match-effects.ts'
+import type { Beginning } from './src/play/match-versions.ts'
+import { Matches } from './src/play/matches.ts'
+import { Trace } from './src/trace.ts'
 
 function makeEffects() {
   const invariants = new Invariants(new Trace(), () => 0)

@@ -1,9 +1,8 @@
 /** Simulates clusters with an authority. `npm run simulate -- --authority --runs 1000` plays a thousand seeds. */
 import { describe, expect, it } from 'vitest'
-import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
+import { FAULTS } from './src/fault-names.ts'
+import { runSimulation } from './src/run.ts'
+import { replayCommand, settingsOf } from './src/seeds.ts'
 
 const anything = {
   shards: undefined,
@@ -16,7 +15,7 @@ const anything = {
 describe('a simulated cluster with an authority', () => {
   it.each([1, 2, 6])(
     'keeps all invariants while shards, network and store fail: seed %i',
-    { tags: ['long'], meta: rotating(3) },
+    { tags: ['long'] },
     async (seed) => {
       const result = await runSimulation(settingsOf(seed, anything))
       expect(result.violations, result.lastEvents.join('\n')).toEqual([])

@@ -1,8 +1,8 @@
 /** Tests the simulation of saved gold. `npm run simulate -- --bank --runs 500` plays five hundred seeds. */
 import { describe, expect, it } from 'vitest'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { BANK_MISTAKES } from '../../bench/src/simulate/seeded-bank-bugs.ts'
 import { expectFound } from './finding-bugs.ts'
+import { runSimulation } from './src/run.ts'
+import { BANK_MISTAKES } from './src/seeded-bank-bugs.ts'
 
 describe('a simulated game with a bank', { timeout: 300_000 }, () => {
   it('keeps all gold while the bank is away for half an hour, and has the same trace for the same seed', async () => {

@@ -1,10 +1,10 @@
 /** Tests the simulation of calls that throw, and of joins that lose their welcome. */
 import { expect, it } from 'vitest'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { replacing, type SeededBug } from '../../bench/src/simulate/seeded-bug.ts'
 import { Transaction } from '../../server/src/room/match/transaction.ts'
 import { FailedCalls } from '../../server/src/room/rules/failed-calls.ts'
 import { expectFound } from './finding-bugs.ts'
+import { runSimulation } from './src/run.ts'
+import { replacing, type SeededBug } from './src/seeded-bug.ts'
 
 const SLOW = { timeout: 300_000 }
 /** A run without any faults is gentle, and has fewer bugs. */

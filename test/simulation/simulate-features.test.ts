@@ -1,14 +1,14 @@
 /** Tests the features of the simulated game, and that the simulation finds bugs where two of them meet. */
 import { describe, expect, it } from 'vitest'
-import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
-import { FEATURES, featuresOf } from '../../bench/src/simulate/game/feature-names.ts'
-import { makeGame } from '../../bench/src/simulate/game/game.ts'
-import { pairsOf, WAYS } from '../../bench/src/simulate/pairwise-coverage.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { FEATURE_MISTAKES } from '../../bench/src/simulate/seeded-feature-bugs.ts'
-import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
-import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
+import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { FAULTS } from './src/fault-names.ts'
+import { FEATURES, featuresOf } from './src/game/feature-names.ts'
+import { makeGame } from './src/game/game.ts'
+import { pairsOf, WAYS } from './src/pairwise-coverage.ts'
+import { runSimulation } from './src/run.ts'
+import { FEATURE_MISTAKES } from './src/seeded-feature-bugs.ts'
+import { replayCommand, settingsOf } from './src/seeds.ts'
 
 const anything = { shards: undefined, minutes: undefined, faults: FAULTS }
 const LONG = { tags: ['long'] }
@@ -65,9 +65,7 @@ describe('the features of the simulated game', () => {
   })
 
   // These seeds check the same invariants, with other features.
-  const seedInTurn = { ...LONG, meta: rotating(3) }
-
-  it('keep all promises when one match has all of them, during faults', seedInTurn, async () => {
+  it('keep all promises when one match has all of them, during faults', LONG, async () => {
     // The bank's trial takes long, and CI's own seeds play it.
     const features = FEATURES.filter((name) => name !== 'bank' || rounds(0, 1) === 1)
     const result = await runSimulation(settingsOf(4, { ...anything, minutes: rounds(0.4, 0.65), features }))
@@ -85,27 +83,26 @@ describe('the features of the simulated game', () => {
     },
   )
 
-  it('keep a load on its cart, and judge darts as drawn, through faults, upgrades and saves', seedInTurn, async () => {
+  it('keep a load on its cart, and judge darts as drawn, through faults, upgrades and saves', LONG, async () => {
     const features = ['attachments', 'shots', 'interest', 'spectators', 'rest', 'saves', 'versions', 'watch'] as const
     const result = await runSimulation(settingsOf(4, { ...anything, features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
   })
 
-  it('keep boxes out of a changing grid, through faults, stalls and upgrades', seedInTurn, async () => {
+  it('keep boxes out of a changing grid, through faults, stalls and upgrades', LONG, async () => {
     const features = ['boxes', 'interest', 'spectators', 'versions', 'watch', 'stalls'] as const
     const result = await runSimulation(settingsOf(4, { ...anything, features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.guessedTicks).toBeGreaterThan(20)
   })
 
-  it('give each pellet to one hero, and hide it at once, through faults, stalls and throws', seedInTurn, async () => {
+  it('give each pellet to one hero, and hide it at once, through faults, stalls and throws', LONG, async () => {
     const features = ['pellets', 'interest', 'spectators', 'versions', 'stalls', 'culprits', 'deaths'] as const
     const result = await runSimulation(settingsOf(4, { ...anything, features }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.predictedBites).toBeGreaterThan(20)
   })
 
-  const inTurn = takingTurns()
   for (const mistake of bugsToFind(FEATURE_MISTAKES))
-    it(`reveal the seeded bug that ${mistake.name}`, inTurn, () => expectFound(mistake))
+    it(`reveal the seeded bug that ${mistake.name}`, { tags: ['long'] }, () => expectFound(mistake))
 })

@@ -1,9 +1,9 @@
 /** Tests the simulation of machines with several shards: any one may die, and no match is lost. */
 import { expect, it } from 'vitest'
-import { Machine } from '../../bench/src/simulate/machine.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
-import { settingsOf } from '../../bench/src/simulate/seeds.ts'
+import { Machine } from './src/machine.ts'
+import { runSimulation } from './src/run.ts'
+import { replacing } from './src/seeded-bug.ts'
+import { settingsOf } from './src/seeds.ts'
 
 const calm = { machines: 3, shards: undefined, minutes: 0.3, faults: [], features: [] } as const
 

@@ -1,13 +1,13 @@
 /** Tests the simulation of payouts, throws and bad releases. */
 import { describe, expect, it } from 'vitest'
-import { PayoutLedger } from '../../bench/src/simulate/play/payout-ledger.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { replacing, type SeededBug } from '../../bench/src/simulate/seeded-bug.ts'
 import { DeployTracker } from '../../server/src/host/recovery/deploy-tracker.ts'
 import { EffectIds } from '../../server/src/room/effects/effect-ids.ts'
 import { SideEffectQueue } from '../../server/src/room/effects/side-effect-queue.ts'
 import { RoomClosePolicy } from '../../server/src/room/lifecycle/room-close-policy.ts'
 import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { PayoutLedger } from './src/play/payout-ledger.ts'
+import { runSimulation } from './src/run.ts'
+import { replacing, type SeededBug } from './src/seeded-bug.ts'
 
 const LONG = { tags: ['long'] }
 const PAYING = {

@@ -1,10 +1,10 @@
 /** Tests the simulation with coins and a database. `npm run simulate -- --saves --runs 1000` plays a thousand seeds. */
 import { describe, expect, it } from 'vitest'
-import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { SAVE_MISTAKES } from '../../bench/src/simulate/seeded-save-bugs.ts'
-import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
+import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { FAULTS } from './src/fault-names.ts'
+import { runSimulation } from './src/run.ts'
+import { SAVE_MISTAKES } from './src/seeded-save-bugs.ts'
+import { replayCommand, settingsOf } from './src/seeds.ts'
 
 const withSaves = { shards: undefined, minutes: undefined, faults: FAULTS, features: [], hasSaves: true }
 const LONG = { tags: ['long'] }
@@ -25,9 +25,8 @@ describe('a simulated cluster with a database', () => {
     expect(await runSimulation(settingsOf(15, withSaves))).toEqual(result)
   })
 
-  const inTurn = takingTurns()
   for (const mistake of bugsToFind(SAVE_MISTAKES))
-    it(`finds the seeded bug that ${mistake.name}`, inTurn, () => expectFound(mistake))
+    it(`finds the seeded bug that ${mistake.name}`, { tags: ['long'] }, () => expectFound(mistake))
 
   it('prints the command that repeats a seed', () => {
     expect(replayCommand(settingsOf(4, withSaves))).toMatch(/--seed 4 .* --saves$/)

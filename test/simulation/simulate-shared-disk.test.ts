@@ -1,8 +1,8 @@
 /** Simulates the shards of one machine, which have no standbys, and resume each other's journals. */
 import { describe, expect, it } from 'vitest'
-import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
-import { type RunSettings, runSimulation } from '../../bench/src/simulate/run.ts'
 import { searchSeeds } from '../../scripts/rigs/rounds.ts'
+import { FAULTS } from './src/fault-names.ts'
+import { type RunSettings, runSimulation } from './src/run.ts'
 
 const LONG = { tags: ['long'] }
 

@@ -1,13 +1,12 @@
 /** Tests the simulation of a single server. `npm run simulate -- --single --runs 1000` plays a thousand seeds. */
 import { describe, expect, it } from 'vitest'
-import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { replacing } from '../../bench/src/simulate/seeded-bug.ts'
-import { replayCommand, settingsOf, settingsOfMany } from '../../bench/src/simulate/seeds.ts'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { DeployHandover } from '../../server/src/journal/deploy-handover.ts'
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { RoomStandbyStream } from '../../server/src/journal/standby-stream.ts'
+import { FAULTS } from './src/fault-names.ts'
+import { runSimulation } from './src/run.ts'
+import { replacing } from './src/seeded-bug.ts'
+import { replayCommand, settingsOf, settingsOfMany } from './src/seeds.ts'
 
 const usual = { shards: undefined, minutes: undefined, faults: FAULTS }
 const single = (seed: number, minutes = 0.4) =>
@@ -21,17 +20,13 @@ describe('a simulated single server', () => {
     expect(counts?.resumedAfterStop).toBeGreaterThan(0)
   })
 
-  it.each([3, 4, 5])(
-    'loses no coin and no answered act, and has the same trace for seed %i',
-    { ...LONG, meta: rotating(3) },
-    async (seed) => {
-      const result = await runSimulation(single(seed))
-      expect(result.violations, result.lastEvents.join('\n')).toEqual([])
-      expect(result.saves?.actsAccepted).toBeGreaterThan(20)
-      expect(result.faults).toBeGreaterThan(0)
-      expect(await runSimulation(single(seed))).toEqual(result)
-    },
-  )
+  it.each([3, 4, 5])('loses no coin and no answered act, and has the same trace for seed %i', LONG, async (seed) => {
+    const result = await runSimulation(single(seed))
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.saves?.actsAccepted).toBeGreaterThan(20)
+    expect(result.faults).toBeGreaterThan(0)
+    expect(await runSimulation(single(seed))).toEqual(result)
+  })
 
   it.each([
     {

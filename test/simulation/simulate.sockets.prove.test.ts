@@ -1,9 +1,9 @@
 /** Runs simulations in processes of their own, as `npm run simulate -- --runs` does. */
 import { expect, it } from 'vitest'
-import { FAULTS } from '../../bench/src/simulate/fault-names.ts'
-import { foldHashes, playSeeds } from '../../bench/src/simulate/many-runs.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { settingsOf } from '../../bench/src/simulate/seeds.ts'
+import { FAULTS } from './src/fault-names.ts'
+import { foldHashes, playSeeds } from './src/many-runs.ts'
+import { runSimulation } from './src/run.ts'
+import { settingsOf } from './src/seeds.ts'
 
 it('simulations in other processes give the same results, in the order of their seeds', async () => {
   const all = [21, 22, 23].map((seed) => settingsOf(seed, { shards: 3, minutes: 0.4, faults: FAULTS }))

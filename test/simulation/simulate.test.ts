@@ -3,13 +3,13 @@
  * simulation finds bugs that are put in on purpose. `npm run simulate -- --runs 1000` plays a thousand seeds.
  */
 import { describe, expect, it } from 'vitest'
-import { FAULTS, parseFaults } from '../../bench/src/simulate/fault-names.ts'
-import { ownerOf } from '../../bench/src/simulate/play/owners.ts'
-import { runSimulation } from '../../bench/src/simulate/run.ts'
-import { PLANTED } from '../../bench/src/simulate/seeded-bugs.ts'
-import { replayCommand, settingsOf } from '../../bench/src/simulate/seeds.ts'
-import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
-import { bugsToFind, expectFound, takingTurns } from './finding-bugs.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
+import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { FAULTS, parseFaults } from './src/fault-names.ts'
+import { ownerOf } from './src/play/owners.ts'
+import { runSimulation } from './src/run.ts'
+import { PLANTED } from './src/seeded-bugs.ts'
+import { replayCommand, settingsOf } from './src/seeds.ts'
 
 const anything = {
   shards: undefined,
@@ -53,7 +53,7 @@ describe('a simulated cluster', () => {
     ['one of seven shards is', 7, false, { slow: 1, turnMs: 1_000 }],
   ])(
     'removes no shard, and loses no seat or press, while %s slow',
-    { tags: ['long'], meta: rotating(3) },
+    { tags: ['long'] },
     async (_, shards, hasAuthority, how) => {
       const result = await runSimulation({
         ...settingsOf(1, { shards, hasAuthority, minutes: 0.55, faults: [], features: [] }),
@@ -137,9 +137,10 @@ describe('a simulated cluster', () => {
   })
 
   const FOUND_FASTEST = PLANTED[5]
-  const inTurn = takingTurns()
   for (const mistake of bugsToFind(PLANTED)) {
-    it(`finds the seeded bug that ${mistake.name}`, mistake === FOUND_FASTEST ? {} : inTurn, () => expectFound(mistake))
+    it(`finds the seeded bug that ${mistake.name}`, mistake === FOUND_FASTEST ? {} : { tags: ['long'] }, () =>
+      expectFound(mistake),
+    )
   }
 
   it('has at least ten seeded bugs to find', () => {

@@ -1,7 +1,6 @@
 /** A lab that keeps its matches on a simulated disk, and its crash files in a list. */
 import { SeededRandom, type Shape } from 'tickmesh'
 import { Lab, type LabOptions } from 'tickmesh/testing/advanced'
-import { SimDisk } from '../../bench/src/simulate/sim-disk.ts'
 import type { CrashKeeper } from '../../server/src/host/recovery/crash-report.ts'
 import { RESTART_MS } from '../../server/src/host/restart-persistence-api.ts'
 import { packCrash } from '../../server/src/journal/crash-file.ts'
@@ -9,6 +8,7 @@ import { RestartCoordinator } from '../../server/src/journal/restart-coordinator
 import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import type { Log } from '../../server/src/log/log-line.ts'
 import { VirtualScheduler } from '../../shared/src/internal.ts'
+import { SimDisk } from '../simulation/src/sim-disk.ts'
 import type { Program } from './match-facts.ts'
 
 export type Files = ReadonlyMap<string, Uint8Array>

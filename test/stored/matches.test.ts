@@ -6,7 +6,6 @@ import { VirtualScheduler } from '@tickmesh/shared/internal'
 import { openJournal, Replay, type Rules } from 'tickmesh'
 import { testUpgrade } from 'tickmesh/testing'
 import { assert, describe, expect, it, onTestFinished } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { DevMatches } from '../../server/src/dev/dev-matches.ts'
 import { RoomHost } from '../../server/src/host/room-host.ts'
 import { unpackCrash } from '../../server/src/journal/crash-file.ts'
@@ -52,8 +51,6 @@ async function resume({ game, rules }: Program, stored: Files) {
   return { ...server, restored }
 }
 
-const upgrades = rotating()
-
 for (const { title, release, name, read, facts, load, options } of MATCHES)
   describe(title, () => {
     it('its recording replays every tick, with the same events and last world', options, async () => {
@@ -61,7 +58,7 @@ for (const { title, release, name, read, facts, load, options } of MATCHES)
       expect(replayRecording(game, read('match.tickmesh.gz'))).toEqual(facts.recording)
     })
 
-    it('its recording can seek, and tests an upgrade', { tags: ['long'], meta: upgrades }, async () => {
+    it('its recording can seek, and tests an upgrade', { tags: ['long'] }, async () => {
       const [{ game: from }, { game, rules }] = [await load(), await load('edited')]
       const recordings = [read('match.tickmesh.gz')]
       const replay = new Replay(openJournal(read('match.tickmesh.gz'), from))

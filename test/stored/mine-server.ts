@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { LIGHT_LOAD_FLAGS } from '../../scripts/rigs/source-flags.ts'
+import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const GAME = new URL('games/mine.ts', import.meta.url)
@@ -35,10 +35,9 @@ export function startBuilt(folder: string, source: string, flags: readonly strin
   for (const part of ['server', 'page']) mkdirSync(join(folder, 'dist', part), { recursive: true })
   writeFileSync(join(folder, 'dist/page/index.html'), '<!doctype html>')
   writeFileSync(join(folder, 'dist/server/game.mjs'), source)
-  const loader = ['--conditions=source', '--import', join(root, 'scripts/load-sources.mjs')]
   const command = [join(root, 'tickmesh/src/cli/main.ts'), 'start', '--keep-matches', '--host=127.0.0.1', '--port=0']
   const env = { ...process.env, NODE_ENV: 'production', TICKMESH_TRUST_LOOPBACK: 'true' }
-  const child = spawn(process.execPath, [...loader, ...LIGHT_LOAD_FLAGS, ...command, ...flags], { cwd: folder, env })
+  const child = spawn(process.execPath, [...FOR_LIGHT_LOAD, ...command, ...flags], { cwd: folder, env })
   const closed = once(child, 'close')
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += data))

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { onTestFinished, vi } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import type { PostgresProcess } from '../stores/postgres-process.ts'
 import { openTab } from './browser-tab.ts'
 
@@ -13,15 +12,6 @@ const ROOT = join(import.meta.dirname, 'releases')
 
 export function releasesSince(first: string): string[] {
   return readdirSync(ROOT).filter((release) => release.localeCompare(first, 'en', { numeric: true }) >= 0)
-}
-
-/**
- * Returns each release with the options of its tests. The newest always runs, and the others take turns. Use it only
- * for files that the compatibility kit opens, too.
- */
-export function rotatingReleasesSince(first: string, turns?: number) {
-  const meta = rotating(turns)
-  return releasesSince(first).map((release, at, all) => ({ release, options: at < all.length - 1 ? { meta } : {} }))
 }
 
 /** The names in a folder that only some releases have. */

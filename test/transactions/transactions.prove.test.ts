@@ -1,67 +1,45 @@
-/** The long search of transactions.test.ts, and the proof that it notices each operation. */
+/** A call that throws has changed nothing. transactions.prove.test.ts searches longer. */
+import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
-import { differenceOf, expectUndone } from './expect-undone.ts'
-import { play } from './play.ts'
-import {
-  ALL_KINDS,
-  type Call,
-  everything,
-  type Kind,
-  kindOf,
-  RULES_OPERATIONS,
-  type Scenario,
-  STEP_OPERATIONS,
-  scenarios,
-} from './scenario.ts'
+import { expectUndone } from './expect-undone.ts'
+import { IN_RULES, IN_STEPS, IN_WORLD, READ_ONLY } from './operations.ts'
+import { ALL_KINDS, everything, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
 
-const SLOW = { timeout: 3_600_000 }
-const SETTINGS: readonly Partial<Scenario>[] = [
-  { hasInterest: true },
-  { development: true, room: 'persistent' },
-  { room: 'ranked' },
-]
+/** `npm run check` keeps this list equal to the sources. The client's `Room` comes before the server's. */
+const PUBLIC_NAMES = readFileSync(new URL('../../public-names.txt', import.meta.url), 'utf8').split('\n')
 
-describe('a call that throws has changed nothing', () => {
-  it('at any point of any sequence of calls', SLOW, () =>
-    fc.assert(
-      fc.property(scenarios, async (scenario) => void (await expectUndone(scenario))),
-      { seed: searchSeed(2), numRuns: searchRounds(300, 300, 5_000) },
-    ),
-  )
+function membersOf(type: string): string[] {
+  const line = PUBLIC_NAMES.findLast((line) => new RegExp(`^type ${type}\\??: `).test(line)) ?? ''
+  return line.replaceAll('?', '').split(/[:,] /).slice(1).sort()
+}
 
-  it.each(ALL_KINDS)('after every operation, in %s, in every setting and in a later stretch', SLOW, async (kind) => {
-    const scenario = everything(kind)
-    const later = scenario.calls.map((call): Call => ({ ...call, stretches: [[['Room.emit', 1]], ...call.stretches] }))
-    for (const setting of SETTINGS) await expectUndone({ ...scenario, ...setting })
-    if (!kindOf(kind).isNeverAsync) await expectUndone({ ...scenario, calls: later })
+describe('the property knows the whole API', () => {
+  const operations = Object.keys({ ...IN_WORLD, ...IN_STEPS, ...IN_RULES }).map((name) => name.split(/[.,]/))
+
+  it.each(Object.entries(READ_ONLY))('each member of %s has an operation, or is read-only', (type, readOnly) => {
+    const written = operations.flatMap(([owner, member = '']) => (owner === type ? member : []))
+    expect([...new Set(written), ...(readOnly.match(/\w+/g) ?? [])].sort()).toEqual(membersOf(type))
+  })
+
+  it('each member of Rules is a kind of call, or gets no room', () => {
+    const called = new Set(ALL_KINDS.flatMap((kind) => kindOf(kind).rule ?? []))
+    expect([...called, ...OTHER_RULES.split(' ')].sort()).toEqual(membersOf('Rules'))
   })
 })
 
-describe('the comparison', () => {
-  /** These change nothing that outlasts their call. `setLevel` throws in a running room. */
-  const WITHOUT_TRACE = /raycast|contacts|StepContext.*andom|setLevel/
-  const REFUSED_IN_RULES = /until it is full|beyond the edge/
-  const WATCH: Call = { kind: 'message', stretches: [[['Player.watch', 0]]], ending: 'returns', pauseTicks: 1 }
+describe('a call that throws has changed nothing', () => {
+  for (const kind of ALL_KINDS)
+    it(`after every operation, in ${kind}`, async () => {
+      const { failures, succeeded } = await expectUndone(everything(kind))
+      expect(failures.size).toBe(1)
+      // Some operations need a player, or are refused in such a call.
+      expect(succeeded.size).toBeGreaterThan(50)
+    })
 
-  async function notesOf(kind: Kind, room: Scenario['room'], ...names: string[]): Promise<string[]> {
-    const call: Call = { kind, stretches: [names.map((name) => [name, 2])], ending: 'returns' }
-    const { notes } = await play({ ...everything(kind), room, calls: [WATCH, { ...WATCH, stretches: [[]] }, call] })
-    return notes.filter((note) => !/^\d+: call /.test(note))
-  }
-
-  it.each([
-    ['message', RULES_OPERATIONS],
-    ['step', STEP_OPERATIONS],
-  ] as const)('notices each operation of a %s that commits', SLOW, async (kind, names) => {
-    const without = { ordinary: await notesOf(kind, 'ordinary'), ranked: await notesOf(kind, 'ranked') }
-    const unnoticed: string[] = []
-    for (const name of names) {
-      const room = name === 'Room.rate' ? 'ranked' : 'ordinary'
-      if (differenceOf(await notesOf(kind, room, name), without[room]) === undefined) unnoticed.push(name)
-    }
-    const isRefused = (name: string) => kind === 'message' && REFUSED_IN_RULES.test(name)
-    expect(unnoticed).toEqual(names.filter((name) => WITHOUT_TRACE.test(name) || isRefused(name)))
-  })
+  it('at any point of any sequence of calls', () =>
+    fc.assert(
+      fc.property(scenarios, async (scenario) => void (await expectUndone(scenario))),
+      { seed: 1, numRuns: 4, endOnFailure: true },
+    ))
 })

@@ -4,7 +4,7 @@ import { type Link, SNAPSHOT_FRAGMENT } from '@tickmesh/shared/internal'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
-import { rotating, rounds } from '../../scripts/rigs/rounds.ts'
+import { rounds } from '../../scripts/rigs/rounds.ts'
 import { MigratingMatch } from '../cluster/migrating-match.ts'
 import { type Noise, noiseGame, noiseRules, sumAt, sumOf } from '../games/noise-game.ts'
 import { FrozenLink } from '../netcode/frozen-link.ts'
@@ -58,7 +58,6 @@ describe('a first frame of over a megabyte', () => {
     expect(room.debug.server.rock.count).toBe(rocks)
   })
 
-  // One row of each runs at every commit.
   const MATRICES = [
     [
       { who: 'a player', seconds: 5, ordered: true },
@@ -77,7 +76,7 @@ describe('a first frame of over a megabyte', () => {
   for (const rows of MATRICES)
     it.each<{ who: string; seconds: number; ordered: boolean; delayMs?: number }>(rows)(
       'is sent once to $who if it takes $seconds s: %o',
-      { tags: ['long'], meta: rotating(rows.length) },
+      { tags: ['long'] },
       async ({ who, seconds, ordered, delayMs }) => {
         const { lab, sent, tapServer, sum } = start()
         await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
@@ -173,7 +172,7 @@ describe('a first frame of over a megabyte', () => {
 
 it.each([true, false])(
   'a change of the whole world reaches a slow link once (ordered: %s)',
-  { tags: ['long'], meta: rotating(2) },
+  { tags: ['long'] },
   async (ordered) => {
     const { lab, sent, tapServer, ground, sum } = start()
     const room = await lab.join({ path: slow(FRAME_BYTES / 3, ordered), tapServer })

@@ -5,7 +5,6 @@ import { physics2d } from 'tickmesh/physics2d'
 import { syncTest, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { FrozenLink } from '../netcode/frozen-link.ts'
 
 const LONG = { tags: ['long'] }
@@ -121,24 +120,20 @@ describe('a pellet that a predicted hero eats', () => {
     ['a function', { predict: (entity) => entity.type === 'hero' }, {}],
     ["'near'", { entities: { crate } }, {}],
     ['a parentRef', { food: { fields: { on: parentRef() } } }, {}],
-  ])(
-    'vanishes between two ticks just as a predicted one does, with %s',
-    { ...LONG, meta: rotating() },
-    async (_, options, setup) => {
-      const [{ players, run }, control] = [
-        await race(pelletGame(options), [50], setup),
-        await race(pelletGame({ predict: 'all' }), [50]),
-      ]
-      await run(1_500)
-      await control.run(1_500)
-      const [ann] = players
-      const xOf = (player) => player.frames[firstWithout(player)].x
-      // A frame moves the hero by 1.7.
-      expect(Math.abs(xOf(ann) - xOf(control.players[0]))).toBeLessThan(1.7)
-      expect(xOf(ann)).toBeLessThan(100)
-      expect(ann.calls).toEqual(['create', 'ate', 'remove'])
-    },
-  )
+  ])('vanishes between two ticks just as a predicted one does, with %s', LONG, async (_, options, setup) => {
+    const [{ players, run }, control] = [
+      await race(pelletGame(options), [50], setup),
+      await race(pelletGame({ predict: 'all' }), [50]),
+    ]
+    await run(1_500)
+    await control.run(1_500)
+    const [ann] = players
+    const xOf = (player) => player.frames[firstWithout(player)].x
+    // A frame moves the hero by 1.7.
+    expect(Math.abs(xOf(ann) - xOf(control.players[0]))).toBeLessThan(1.7)
+    expect(xOf(ann)).toBeLessThan(100)
+    expect(ann.calls).toEqual(['create', 'ate', 'remove'])
+  })
 
   it.each([
     ["'own'", {}],
@@ -266,42 +261,38 @@ describe('a field of pellets', LONG, () => {
     ['lost datagrams', { rttMs: 200, jitterMs: 50, loss: 0.05, ordered: false }, {}],
     ['a stalling stream', { rttMs: 100, jitterMs: 20, loss: 0.02 }, {}],
     ['a stalling stream, and interest with a small budget', { rttMs: 100, jitterMs: 20, loss: 0.02 }, { interest }],
-  ])(
-    'gives each to one eater, and never shows an eaten one again, on %s',
-    { meta: rotating() },
-    async (_, path, more) => {
-      const game = pelletGame()
-      const lab = new Lab({ game, rules: fieldRules(game, more), seed: 2, development: false })
-      const random = new SeededRandom(3)
-      const counts = { bites: 0, shownAgain: 0 }
-      let isPlaying = false
-      for (let n = 0; n < 3; n++) {
-        let [target, me] = [{ x: 100, y: 100 }, undefined]
-        const sample = () => {
-          const [x, y] = [target.x - me?.x, target.y - me?.y]
-          const way = Math.hypot(x, y)
-          if (way < 10) target = { x: 200 * random.next(), y: 200 * random.next() }
-          return { move: isPlaying && way > 0 ? { x: x / way, y: y / way } : { x: 0, y: 0 } }
-        }
-        const room = await lab.join({ path, room: 'main', sample })
-        const eaten = new Set()
-        room.onEvent('ate', ({ food }, { own }) => void (own && eaten.add(food) && counts.bites++))
-        room.onFrame((view) => {
-          me = view.hero.ownedBy(room.seat)
-          for (const id of eaten) if (view.food.get(id) && eaten.delete(id)) counts.shownAgain++
-        })
+  ])('gives each to one eater, and never shows an eaten one again, on %s', async (_, path, more) => {
+    const game = pelletGame()
+    const lab = new Lab({ game, rules: fieldRules(game, more), seed: 2, development: false })
+    const random = new SeededRandom(3)
+    const counts = { bites: 0, shownAgain: 0 }
+    let isPlaying = false
+    for (let n = 0; n < 3; n++) {
+      let [target, me] = [{ x: 100, y: 100 }, undefined]
+      const sample = () => {
+        const [x, y] = [target.x - me?.x, target.y - me?.y]
+        const way = Math.hypot(x, y)
+        if (way < 10) target = { x: 200 * random.next(), y: 200 * random.next() }
+        return { move: isPlaying && way > 0 ? { x: x / way, y: y / way } : { x: 0, y: 0 } }
       }
-      await lab.run(1_500)
-      isPlaying = true
-      await lab.run(5_000)
-      isPlaying = false
-      await lab.run(3_000)
-      const { hero, food } = lab.host.runner.roomNamed('main').match.sim.world.byName
-      expect([...hero].reduce((sum, { score }) => sum + score, food.count)).toBe(PELLETS)
-      expect(counts.bites).toBeGreaterThan(100)
-      expect(counts.shownAgain).toBe(0)
-    },
-  )
+      const room = await lab.join({ path, room: 'main', sample })
+      const eaten = new Set()
+      room.onEvent('ate', ({ food }, { own }) => void (own && eaten.add(food) && counts.bites++))
+      room.onFrame((view) => {
+        me = view.hero.ownedBy(room.seat)
+        for (const id of eaten) if (view.food.get(id) && eaten.delete(id)) counts.shownAgain++
+      })
+    }
+    await lab.run(1_500)
+    isPlaying = true
+    await lab.run(5_000)
+    isPlaying = false
+    await lab.run(3_000)
+    const { hero, food } = lab.host.runner.roomNamed('main').match.sim.world.byName
+    expect([...hero].reduce((sum, { score }) => sum + score, food.count)).toBe(PELLETS)
+    expect(counts.bites).toBeGreaterThan(100)
+    expect(counts.shownAgain).toBe(0)
+  })
 
   it.each([true, false])('feeds bots (direct: %s)', async (direct) => {
     const game = pelletGame()

@@ -16,7 +16,6 @@ import {
 } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../scripts/rigs/rounds.ts'
 import { LOCKED_SHOWN } from '../../shared/src/fields/row-view.ts'
 import { World } from '../../shared/src/world/world.ts'
 
@@ -112,20 +111,16 @@ describe("a snake's trail", () => {
   it.each([
     ['lost datagrams', { rttMs: 200, jitterMs: 50, loss: 0.05, ordered: false }],
     ['a stalling stream', { rttMs: 100, jitterMs: 20, loss: 0.02 }],
-  ])(
-    'stays whole while the head is extrapolated and blended, unlike a list, on %s',
-    { ...LONG, meta: rotating() },
-    async (_, path) => {
-      const { screens } = await slither(trail(point, POINTS), add, path, 10_000)
-      for (const frames of screens) {
-        expect(largestGap(frames)).toBe(0)
-        // Two points on either side of a bend are closer than their way along it.
-        expectBetween(spacingsOf(frames), STRIDE / 2, 2 * STRIDE + 0.1)
-      }
-      const control = await slither(list(point, POINTS), add, path, 10_000)
-      expect(largestGap(control.screens[1])).toBeGreaterThan(3 * STRIDE)
-    },
-  )
+  ])('stays whole while the head is extrapolated and blended, unlike a list, on %s', LONG, async (_, path) => {
+    const { screens } = await slither(trail(point, POINTS), add, path, 10_000)
+    for (const frames of screens) {
+      expect(largestGap(frames)).toBe(0)
+      // Two points on either side of a bend are closer than their way along it.
+      expectBetween(spacingsOf(frames), STRIDE / 2, 2 * STRIDE + 0.1)
+    }
+    const control = await slither(list(point, POINTS), add, path, 10_000)
+    expect(largestGap(control.screens[1])).toBeGreaterThan(3 * STRIDE)
+  })
 
   it('stays on its head in a kill cam', LONG, async () => {
     const watch = ({ tick, players }) => {

@@ -1,7 +1,7 @@
 /** Starts the process that measures how many bytes the server allocates, and returns its figures. */
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { UNBUNDLED_FLAGS } from '../../../scripts/rigs/source-flags.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import type { Allocated } from './allocation-process.ts'
 
 /** How many bytes a tick with 16 players may allocate. */
@@ -10,7 +10,7 @@ const YOUNG_MB = 64
 
 const FLAGS = [
   // V8 can allocate for an imported value where it would not in a bundle.
-  ...UNBUNDLED_FLAGS,
+  ...SOURCE_FLAGS,
   '--expose-gc',
   `--min-semi-space-size=${YOUNG_MB}`,
   `--max-semi-space-size=${YOUNG_MB}`,

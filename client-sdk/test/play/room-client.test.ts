@@ -1,6 +1,5 @@
 import { SeededRandom } from '@tickmesh/shared'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { type PondClient, PondLab, type PondOptions } from '../pond-lab.ts'
 
 const ROUGH: PondOptions = {
@@ -233,7 +232,7 @@ describe('a client after a pause', () => {
 
   it.each([1, 2, 3, 4, 5, 6, 7, 8])(
     'in which its local clock moved by only %d ms finds the server time again on a lossy path',
-    { tags: ['long'], meta: rotating(3) },
+    { tags: ['long'] },
     async (ms) => {
       const lab = new PondLab()
       const client = await lab.join(ROUGH)

@@ -7,8 +7,7 @@ import { buildExample, builtExample } from '../../build-example.ts'
 
 const BUILT = 'dist/server/game.mjs'
 const FILES = {
-  'scripts/load-sources.mjs': `import { cpSync } from 'node:fs'; cpSync('src/game.ts', '${BUILT}'); process.exit()`,
-  'tickmesh/src/cli/main.ts': '',
+  'tickmesh/src/cli/main.ts': `import { cpSync } from 'node:fs'; cpSync('src/game.ts', '${BUILT}'); process.exit()`,
   'shared/src/index.ts': '',
   'client-sdk/src/index.ts': '',
   'package-lock.json': '',
@@ -62,7 +61,7 @@ it('a later server gets the cached build, unless a source or a variable of Vite 
   await builtExample(root)
   writeFileSync(join(root, 'src/game.ts'), 'other')
   expect(builtIn(await builtExample(root))).toBe('other')
-  writeFileSync(join(root, '../../scripts/load-sources.mjs'), 'throw new Error("built again")')
+  writeFileSync(join(root, '../../tickmesh/src/cli/main.ts'), 'throw new Error("built again")')
   expect(builtIn(await builtExample(root))).toBe('other')
   vi.stubEnv('VITE_SERVER_URL', 'ws://game.test')
   onTestFinished(() => void vi.unstubAllEnvs())

@@ -1,7 +1,7 @@
 /** Opens a database in a thread of this process, or reaches the process that owns its file. */
 import { existsSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { NetError } from '@tickmesh/shared'
 import { placeOf } from './database-location.ts'
@@ -89,10 +89,7 @@ function startThread(workerData: Opening): Worker {
   const here = fileURLToPath(import.meta.url)
   const program = join(dirname(here), `database-thread${extname(here)}`)
   if (!existsSync(program)) throw new Error("It needs Tickmesh's own files. Mark tickmesh as external in your bundler.")
-  const options = { workerData, execArgv: [], resourceLimits: { maxYoungGenerationSizeMb: 6 } }
-  if (extname(here) !== '.ts') return new Worker(program, options)
-  // In Tickmesh's repository, the program is TypeScript, and a thread inherits no loader.
-  const load = (path: string) => `import(${JSON.stringify(pathToFileURL(path))})`
-  const script = `${load(join(here, '../../../../scripts/load-sources.mjs'))}.then(() => ${load(program)})`
-  return new Worker(script, { ...options, eval: true, execArgv: ['--conditions=source'] })
+  // In Tickmesh's repository, the packages run from their sources.
+  const execArgv = extname(here) === '.ts' ? ['--conditions=source'] : []
+  return new Worker(program, { workerData, execArgv, resourceLimits: { maxYoungGenerationSizeMb: 6 } })
 }

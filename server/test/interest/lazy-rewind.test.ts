@@ -23,7 +23,7 @@ import {
 } from '@tickmesh/shared/internal'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { rotating, rounds } from '../../../scripts/rigs/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { compileInterest } from '../../src/interest/compiled-interest.ts'
 import { CulledHitTargets } from '../../src/interest/culled-hit-targets.ts'
 
@@ -158,17 +158,13 @@ it.each(
   [plain, attached, ...predicting].flatMap((game) =>
     ['none', 'shown', 'hidden'].map((interest) => [game.id, interest, game] as const),
   ),
-)(
-  'a lazy rewind has the results of a whole one: %s game, interest %s',
-  { meta: rotating(3) },
-  async (_, interest, game) => {
-    const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
-      const open = roomOf(game, interest, seed)
-      expect(play(open(true), seed)).toEqual(play(open(false), seed))
-    })
-    await fc.assert(property, { numRuns: rounds(game === plain || game === attached ? 10 : 2, 150) })
-  },
-)
+)('a lazy rewind has the results of a whole one: %s game, interest %s', async (_, interest, game) => {
+  const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
+    const open = roomOf(game, interest, seed)
+    expect(play(open(true), seed)).toEqual(play(open(false), seed))
+  })
+  await fc.assert(property, { numRuns: rounds(game === plain || game === attached ? 10 : 2, 150) })
+})
 
 it.each(['none', 'shown', 'hidden'])(
   'a query rewinds no table, and `world` only the one that is read: interest %s',

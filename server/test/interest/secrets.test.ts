@@ -5,7 +5,6 @@
 import { axis, defineGame, entityRef, fixed, int, ownerOnly, press, serverOnly } from '@tickmesh/shared'
 import { createLinkPair, HEADER_COUNTS, Impairment, type Link, type LinkReceiver } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../../scripts/rigs/rounds.ts'
 import type { Rules } from '../../src/index.ts'
 import { RawClient, TestServer } from '../raw-client.ts'
 
@@ -140,9 +139,8 @@ function traffic(
 }
 
 describe('what interest hides', () => {
-  const meta = rotating(2)
   for (const ordered of [true, false]) {
-    it(`does not change the bytes that a client receives (${ordered ? 'ordered' : 'with loss'})`, { meta }, () => {
+    it(`does not change the bytes that a client receives (${ordered ? 'ordered' : 'with loss'})`, () => {
       const SECRET = 0x2a51_c000
       const [plain, planted] = [traffic(0, ordered), traffic(SECRET, ordered)]
       expect(planted.client.statuses.every((status) => status === 'ok')).toBe(true)

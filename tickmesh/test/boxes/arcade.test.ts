@@ -2,7 +2,6 @@
 import { createRequire } from 'node:module'
 import { moveBox, separateBoxes } from 'tickmesh'
 import { describe, expect, test } from 'vitest'
-import { rotating } from '../../../scripts/rigs/rounds.ts'
 import type { BoxOptions } from '../../../shared/src/movement/box-types.ts'
 import { boxWorld, CELL, DT, NO_WALLS } from './box-world.ts'
 
@@ -66,7 +65,7 @@ const PLAYS: Record<string, Play> = {
   'no gravity': { acceleration: 500, bounce: 0.5, arcade: { dragX: 200, dragY: 350, maxSpeed: 240 } },
 }
 
-describe.each(['phaser', 'phaser3'])('compared with %s', { meta: rotating(2) }, (name) => {
+describe.each(['phaser', 'phaser3'])('compared with %s', (name) => {
   const [World, Body] = ['World', 'Body'].map((file) =>
     load(load.resolve(`${name}/package.json`).replace('package.json', `src/physics/arcade/${file}.js`)),
   )

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
-import { UNBUNDLED_FLAGS } from '../../../scripts/rigs/source-flags.ts'
+import { SOURCE_FLAGS } from '../../../scripts/rigs/source-flags.ts'
 import { audio, playSound } from '../../src/sound/index.ts'
 import { ENTRIES } from './entries.ts'
 
@@ -12,7 +12,7 @@ it('importing any entry in Node leaves no global, variable, listener, timer or h
   const program = fileURLToPath(new URL('import-in-node.mjs', import.meta.url))
   const math = 'tickmesh/deterministic-math'
   const entries = [...ENTRIES.filter((entry) => entry !== math), math]
-  const { stdout } = await promisify(execFile)(process.execPath, [...UNBUNDLED_FLAGS, program, ...entries])
+  const { stdout } = await promisify(execFile)(process.execPath, [...SOURCE_FLAGS, program, ...entries])
   expect(JSON.parse(stdout)).toEqual([`${math}: replaced Math`])
 })
 

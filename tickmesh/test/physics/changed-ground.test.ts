@@ -5,7 +5,6 @@ import { physics3d } from 'tickmesh/physics3d'
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { upgraderOf } from '../../../server/src/room/backup/upgrade-room.ts'
 import { line } from '../../../server/test/host/two-shards.ts'
 import { benchTop } from './bench-top.ts'
@@ -66,7 +65,7 @@ describe.each([2, 3] as const)('a crate at rest in %dD', (dimensions) => {
 
   it.each(CHANGES)(
     'moves when its world wakes after %s, also on the page',
-    { tags: ['long'], meta: dimensions === 2 ? {} : rotating() },
+    { tags: ['long'] },
     async (_what, before, after, y) => {
       const { match, page } = await wokenAs(yard(before), yard(after))
       await match.run(1_500)
@@ -106,7 +105,7 @@ describe.each([2, 3] as const)('a crate at rest in %dD', (dimensions) => {
   const WAYS = dimensions === 2 ? ['is upgraded', 'goes on in a build without a name'] : []
   describe.each(WAYS)('in a resting room that %s', (way) => {
     const changes = CHANGES.slice(way === 'is upgraded' ? 0 : 1)
-    it.each(changes)('moves after %s', { tags: ['long'], meta: rotating(2) }, async (_what, before, after, y) => {
+    it.each(changes)('moves after %s', { tags: ['long'] }, async (_what, before, after, y) => {
       const [first, second] = [before, after].map((release) => {
         const { game, rules } = yard(release)
         const passing = { game, rules: { ...rules, lasting: false } }

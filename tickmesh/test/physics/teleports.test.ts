@@ -3,7 +3,6 @@ import { physics2d } from 'tickmesh/physics2d'
 import { physics3d } from 'tickmesh/physics3d'
 import { testMatch } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../../scripts/rigs/rounds.ts'
 import { benchTop } from './bench-top.ts'
 
 const speedOf = ({ vx, vy, vz = 0 }) => Math.hypot(vx, vy, vz)
@@ -48,7 +47,7 @@ describe.each([2, 3])('in %dD', (dimensions) => {
   }
 
   describe.each(Object.keys(JOINTS))('with a joint of the kind %s', (kind) => {
-    it.each([0, 1, 3])('a chain follows its link %d when that is teleported', { meta: rotating(3) }, (moved) => {
+    it.each([0, 1, 3])('a chain follows its link %d when that is teleported', (moved) => {
       const { bodies, places } = chain(kind, ['link', 'heavy', 'link', 'link'])
       Object.assign(bodies[moved](), { x: 100 + moved, y: -30 })
       expect(places()).toEqual([100, -30, 101, -30, 102, -30, 103, -30])

@@ -296,7 +296,7 @@ export const TABLE = [
 /** The table's last rows. Each has its event, its text for all set-ups or for each, and a file that tests it in virtual time. */
 export const SHARED_ROWS = [
   ['the new version cannot take the match', 'is saved', 'test/restart/refused-matches.test.ts'],
-  ['`opaque.save` keeps throwing', 'is saved', 'test/restart/unsavable-rooms.test.ts'],
+  ['`opaque.save` keeps throwing', 'is saved', 'test/restart/unsavable-rooms.prove.test.ts'],
   ['the disk is full, or fails', 'continues, but nothing is logged', 'test/restart/bad-disk.test.ts'],
   ['the database is down', 'continues, but nothing is saved', 'test/restart/refused-matches.test.ts'],
   ['your backend is down', 'continues, and its effects wait', 'test/restart/outbox.test.ts'],
@@ -308,6 +308,6 @@ export const SHARED_ROWS = [
   [
     'after a restart of all shards, one starts late',
     ['has no shards', 'a sibling resumes it', 'resumes, or ends with its hooks if a new match has its room'],
-    'server/test/cluster/hosting/late-journals.test.ts',
+    'server/test/cluster/hosting/late-journals.prove.test.ts',
   ],
 ]

@@ -9,7 +9,7 @@ import { defineGame, type Game, type Shape } from '@tickmesh/shared'
 import { createLinkPair, Impairment, type Link, requestOf, VirtualScheduler } from '@tickmesh/shared/internal'
 import { createBuilder, type InlineConfig, mergeConfig, type Rolldown } from 'vite'
 import { afterAll, describe, expect, it, vi } from 'vitest'
-import { rotating, rounds } from '../../../scripts/rigs/rounds.ts'
+import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { blankPrior } from '../../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../../shared/src/wire/snapshots/snapshot-layout.ts'
 import { BUILT_GAME, BUILT_SERVER } from '../../src/project/build-output-paths.ts'
@@ -221,7 +221,7 @@ describe('a page with other build settings', { tags: ['long'], timeout: 60_000 }
     ['esbuild and an old target', { config: { build: { minify: 'esbuild', target: 'es2020', sourcemap: true } } }],
     ...['es2017', 'safari15'].map((target): [string, Setup] => [target, { config: { build: { target } } }]),
     ['class fields as assignments', { config: { oxc: assigning } }],
-  ])('plays exactly as the sources do, with %s', { meta: rotating() }, async (_settings, setup) => {
+  ])('plays exactly as the sources do, with %s', async (_settings, setup) => {
     const sources = await project(['motion', 'flags', 'presses', 'events', 'seenBy'])
     const page = await (await build(sources.root, setup)).load()
     expect(page.game.schemaHash).toBe(sources.game.schemaHash)

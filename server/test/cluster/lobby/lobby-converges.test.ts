@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { rotating, rounds } from '../../../../scripts/rigs/rounds.ts'
+import { rounds } from '../../../../scripts/rigs/rounds.ts'
 import type { ShardId } from '../../../src/core/shard-id.ts'
 import { AWAY } from '../../../src/lobby/state/presence-table.ts'
 import { expectEqual, LobbyNet, lifeOf, membershipOf, roomOf } from './lobby-net.ts'
@@ -52,7 +52,7 @@ describe('lobbies on unreliable networks', () => {
   // With five turns, each has every remainder of the seed that chooses a limit below.
   it.each(Array.from({ length: 28 }, (_, at) => 1 + at))(
     'are identical once the network has healed, and match a model that saw every operation, with seed %i',
-    { tags: ['long'], meta: rotating(5) },
+    { tags: ['long'] },
     (seed) => {
       // Three shards are a large cluster if a push reaches only one member. They compare versions less often.
       const isLarge = seed > 16

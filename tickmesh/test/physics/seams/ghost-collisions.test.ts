@@ -1,6 +1,5 @@
 import { readTiled, sceneryOf } from 'tickmesh/tiled'
 import { describe, expect, it } from 'vitest'
-import { rotating } from '../../../../scripts/rigs/rounds.ts'
 import { drawn, mapOf, tiles as tileLayer } from '../../tiled/small-maps.ts'
 import { COLUMNS, course, shapesOf } from './course.ts'
 
@@ -65,15 +64,11 @@ describe.each([2, 3])('in %dD', (dimensions) => {
     expect(walkOver(dimensions, 32, 'tiles', name, 4)).toMatchObject(SMOOTH)
   })
 
-  it.each(floors)(
-    'each shape walks smoothly over %s, slowly and fast',
-    { tags: ['long'], meta: rotating(3) },
-    (floor) => {
-      for (const name of walkers)
-        for (const speed of [0.7, 4, 15])
-          expect(walkOver(dimensions, 1, floor, name, speed), `${name} at ${speed} m/s`).toMatchObject(SMOOTH)
-    },
-  )
+  it.each(floors)('each shape walks smoothly over %s, slowly and fast', { tags: ['long'] }, (floor) => {
+    for (const name of walkers)
+      for (const speed of [0.7, 4, 15])
+        expect(walkOver(dimensions, 1, floor, name, speed), `${name} at ${speed} m/s`).toMatchObject(SMOOTH)
+  })
 
   it('a box sticks at the first seam in revision 1, as old recordings expect', { tags: ['long'] }, () => {
     const { stops, body } = walkOver(dimensions, 1, 'tiles', 'an upright box', 4, 1)
