@@ -33,7 +33,7 @@ jobs:
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
       - run: .ci/run
 
-  # The long tests need the signals and programs of Linux. Other systems run the quick tests, and make a game.
+  # The other suites need the signals and programs of Linux. Other systems run the quick tests, and make a game.
   other-systems:
     # These systems are untested so far, so they cannot hold up a release.
     if: github.ref_type != 'tag'

@@ -1,4 +1,4 @@
-# Runs every test with all its rounds and rows, of which CI runs only a part. A failure is the next thing to fix.
+# Runs every test, of which CI runs only a part. A failure is the next thing to fix.
 name: Prove
 
 on:
@@ -12,11 +12,20 @@ permissions:
 jobs:
   prove:
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - prove
+          - prove:release -- --shard 1/3
+          - prove:release -- --shard 2/3
+          - prove:release -- --shard 3/3
+          - simulate -- --runs 20
     steps:
       - uses: actions/checkout@v5
         with:
-          # Tests take earlier releases from the history.
+          # A test takes the last release from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v5
@@ -29,13 +38,4 @@ jobs:
             docs/package-lock.json
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
-      - run: npm run prove
-      - if: ${{ !cancelled() }}
-        run: npm run simulate -- --runs 20
-      - if: failure()
-        uses: actions/upload-artifact@v7
-        with:
-          name: logs
-          path: |
-            test-output/prove
-            scripts/prove/failed-rows.txt
+      - run: npm run ${{ matrix.command }}

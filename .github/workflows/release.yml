@@ -50,7 +50,7 @@ jobs:
         with:
           path: docs/.vitepress/dist
           retention-days: 30
-      - run: npm run prove -- rehearsal
+      - run: npm run prove:release -- rehearsal
 
   # Only this job may publish. It runs no code of the repository or its dependencies.
   publish:

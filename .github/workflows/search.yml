@@ -23,4 +23,5 @@ jobs:
           cache: npm
       - name: Install the npm that package.json names
         run: npm install --global "$(node --print 'require("./package.json").packageManager')"
-      - run: npm run prove -- --search 60m
+      # The search is longer than an hour, so each night takes the files in another order. `timeout` ends with 124.
+      - run: timeout 60m npm run search -- --sequence.shuffle.files || [ $? = 124 ]

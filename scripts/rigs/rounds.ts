@@ -17,3 +17,24 @@ export function searchSeed(fixed: number): number {
 export function searchSeeds(quick: number, full: number, deep: number): number[] {
   return Array.from({ length: searchRounds(quick, full, deep) }, (_, at) => searchSeed(1 + at))
 }
+
+/**
+ * Returns some rows of a matrix, in which any two values of different columns still meet. A search gets all rows.
+ * Use it only for rows that check the same thing under other conditions.
+ */
+export function pairwise<Row extends object>(rows: readonly Row[]): Row[] {
+  if (process.env.SEARCH_SEED !== undefined) return [...rows]
+  const pairsOf = (row: Row) => {
+    const cells = Object.entries(row).map((cell) => JSON.stringify(cell))
+    return cells.flatMap((cell, at) => cells.slice(at).map((other) => cell + other))
+  }
+  const missing = new Set(rows.flatMap(pairsOf))
+  const gainOf = (row: Row) => pairsOf(row).filter((pair) => missing.has(pair)).length
+  const chosen: Row[] = []
+  while (missing.size > 0) {
+    const best = rows.reduce((best, row) => (gainOf(row) > gainOf(best) ? row : best))
+    for (const pair of pairsOf(best)) missing.delete(pair)
+    chosen.push(best)
+  }
+  return chosen
+}

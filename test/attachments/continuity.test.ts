@@ -55,7 +55,7 @@ describe.each(Object.keys(MODES))('with the prediction of %s', (mode) => {
     const property = fc.property(actions, fc.constantFrom(100, 160, 40), (acts, rttMs) =>
       expectNoJump(mode, acts, rttMs),
     )
-    await fc.assert(property, { numRuns: searchRounds(1, 9, 300), endOnFailure: true })
+    await fc.assert(property, { numRuns: searchRounds(1, 2, 300), endOnFailure: true })
   })
 })
 
@@ -87,7 +87,7 @@ describe.each(['lifts', 'own'])('on an obstacle course with %s predicted', (mode
         expect(Math.hypot(x - judged[n].x, y - judged[n].y, z - judged[n].z)).toBeLessThan(2 * RUN_STEP)
     })
     const examples = [{ climb: -2 }, { climb: 2 }, { spin: 1.5 }].map((course) => [course])
-    await fc.assert(property, { examples, numRuns: searchRounds(3, 12, 300), endOnFailure: true })
+    await fc.assert(property, { examples, numRuns: searchRounds(3, 4, 300), endOnFailure: true })
   })
 
   it('a runner boards a fast disc without a lurch', LONG, async () => {

@@ -2,7 +2,7 @@
 import { openJournal, Replay } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it } from 'vitest'
-import { searchSeed } from '../../scripts/rigs/rounds.ts'
+import { pairwise, searchSeed } from '../../scripts/rigs/rounds.ts'
 import { generateRange, INTERESTS, isHidden, MODES, type Range, SHOOTER, TYPES } from './generated-range.ts'
 
 /** Entities move by 2 to 10 in a tick, and a hitbox has the radius 2. */
@@ -153,12 +153,13 @@ async function expectHitAsDrawn(range: Range) {
   expect(replay.world.tick).toBeGreaterThanOrEqual(shots.at(-1).inputTick)
 }
 
-const ranges: Range[] = MODES.flatMap((mode) =>
-  INTERESTS.flatMap((interest) => [false, true].map((hasParents) => ({ mode, interest, hasParents }))),
+const ranges: Range[] = pairwise(
+  MODES.flatMap((mode) =>
+    INTERESTS.flatMap((interest) => [false, true].map((hasParents) => ({ mode, interest, hasParents }))),
+  ),
 ).map((range, at) => ({ ...range, seed: searchSeed(at) }))
 
 it('a shot is judged in the frame that was drawn', () =>
   expectHitAsDrawn({ mode: 'drones', interest: 'hitsHidden', hasParents: true, seed: 100 }))
 
-for (const mode of MODES)
-  it.each(ranges.filter((range) => range.mode === mode))('so it is with %j', { tags: ['long'] }, expectHitAsDrawn)
+it.each(ranges)('so it is with %j', { tags: ['long'] }, expectHitAsDrawn)

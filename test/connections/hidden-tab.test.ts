@@ -4,6 +4,7 @@ import { axis, defineGame, fixed, int, press } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { Lab } from '../../bench/src/lab/lab.ts'
+import { pairwise } from '../../scripts/rigs/rounds.ts'
 
 const gameAt = (tickRate: number, snapshotRate: number) =>
   defineGame({
@@ -164,7 +165,9 @@ const SETUPS = Object.entries(CHOICES).reduce(
   [NEAR],
 )
 
-it.each(SETUPS)(
+const FAILED_ONCE: Setup = { rates: [10, 10], rttMs: 200, link: 'websocket', room: 'idle', throttleMs: 1_000 }
+
+it.each([FAILED_ONCE, ...pairwise(SETUPS)])(
   'a hidden tab stays connected, holds no key, and plays on when it is shown: %j',
   { tags: ['long'] },
   (setup) => hideAndShow(setup, 70_000),

@@ -17,12 +17,12 @@ function search(arbitrary, numRuns, seed) {
 it('a stalled player is seen along its path, no write acts outside its ticks, and inputs run whole', () =>
   search(courses, 2, 1))
 
-it('that holds for many more courses', { tags: ['long'] }, () => search(courses, searchRounds(60, 400, 5_000), 2))
+it('that holds for many more courses', { tags: ['long'] }, () => search(courses, searchRounds(60, 150, 5_000), 2))
 
 it('the same checks pass for a timely player', { tags: ['long'] }, () =>
   search(
     courses.map((course) => ({ ...course, stalls: [] })),
-    searchRounds(10, 100, 1_000),
+    searchRounds(10, 30, 1_000),
     3,
   ),
 )

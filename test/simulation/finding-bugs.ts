@@ -1,13 +1,7 @@
 /** Tests the simulation itself: it must find the bugs that are put in on purpose. */
 import { expect } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
 import type { SeededBug } from './src/seeded-bug.ts'
 import { findMistake, violationsWithout } from './src/seeded-bugs.ts'
-
-/** CI looks for every third bug, and `npm run prove` for all. Some of the others take many seeds to find. */
-export function bugsToFind(all: readonly SeededBug[]): SeededBug[] {
-  return all.filter((_, index) => (index + 1) % rounds(3, 1) === 0)
-}
 
 /** Some seed must reveal the bug, and the same seed must pass without it. */
 export async function expectFound(bug: SeededBug): Promise<void> {

@@ -1,7 +1,6 @@
 /** Tests the features of the simulated game, and that the simulation finds bugs where two of them meet. */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
-import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { expectFound } from './finding-bugs.ts'
 import { FAULTS } from './src/fault-names.ts'
 import { FEATURES, featuresOf } from './src/game/feature-names.ts'
 import { makeGame } from './src/game/game.ts'
@@ -66,9 +65,7 @@ describe('the features of the simulated game', () => {
 
   // These seeds check the same invariants, with other features.
   it('keep all promises when one match has all of them, during faults', LONG, async () => {
-    // The bank's trial takes long, and CI's own seeds play it.
-    const features = FEATURES.filter((name) => name !== 'bank' || rounds(0, 1) === 1)
-    const result = await runSimulation(settingsOf(4, { ...anything, minutes: rounds(0.4, 0.65), features }))
+    const result = await runSimulation(settingsOf(4, { ...anything, minutes: 0.65, features: FEATURES }))
     expect(result.violations, result.lastEvents.join('\n')).toEqual([])
     expect(result.twins).toBe(2)
     expect(result.ticksHeld).toBeGreaterThan(20)
@@ -103,6 +100,6 @@ describe('the features of the simulated game', () => {
     expect(result.predictedBites).toBeGreaterThan(20)
   })
 
-  for (const mistake of bugsToFind(FEATURE_MISTAKES))
+  for (const mistake of FEATURE_MISTAKES)
     it(`reveal the seeded bug that ${mistake.name}`, { tags: ['long'] }, () => expectFound(mistake))
 })

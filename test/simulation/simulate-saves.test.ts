@@ -1,6 +1,6 @@
 /** Tests the simulation with coins and a database. `npm run simulate -- --saves --runs 1000` plays a thousand seeds. */
 import { describe, expect, it } from 'vitest'
-import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { expectFound } from './finding-bugs.ts'
 import { FAULTS } from './src/fault-names.ts'
 import { runSimulation } from './src/run.ts'
 import { SAVE_MISTAKES } from './src/seeded-save-bugs.ts'
@@ -25,7 +25,7 @@ describe('a simulated cluster with a database', () => {
     expect(await runSimulation(settingsOf(15, withSaves))).toEqual(result)
   })
 
-  for (const mistake of bugsToFind(SAVE_MISTAKES))
+  for (const mistake of SAVE_MISTAKES)
     it(`finds the seeded bug that ${mistake.name}`, { tags: ['long'] }, () => expectFound(mistake))
 
   it('prints the command that repeats a seed', () => {

@@ -3,8 +3,8 @@
  * simulation finds bugs that are put in on purpose. `npm run simulate -- --runs 1000` plays a thousand seeds.
  */
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
-import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { searchSeeds } from '../../scripts/rigs/rounds.ts'
+import { expectFound } from './finding-bugs.ts'
 import { FAULTS, parseFaults } from './src/fault-names.ts'
 import { ownerOf } from './src/play/owners.ts'
 import { runSimulation } from './src/run.ts'
@@ -19,9 +19,9 @@ const anything = {
 } as const
 
 describe('a simulated cluster', () => {
-  // In CI, `npm run simulate` proves this with other seeds.
-  it.each([1, 2, 3].slice(0, rounds(0, 3)))(
+  it.each(searchSeeds(3, 3, 20))(
     'keeps all invariants during faults, and recovers afterwards: seed %i',
+    { tags: ['long'] },
     async (seed) => {
       const result = await runSimulation(settingsOf(seed, anything))
       expect(result.violations, result.lastEvents.join('\n')).toEqual([])
@@ -137,7 +137,7 @@ describe('a simulated cluster', () => {
   })
 
   const FOUND_FASTEST = PLANTED[5]
-  for (const mistake of bugsToFind(PLANTED)) {
+  for (const mistake of PLANTED) {
     it(`finds the seeded bug that ${mistake.name}`, mistake === FOUND_FASTEST ? {} : { tags: ['long'] }, () =>
       expectFound(mistake),
     )
