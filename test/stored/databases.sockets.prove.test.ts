@@ -1,13 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'tickmesh/client'
 import { serve } from 'tickmesh/server'
-import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { findServer } from '../../scripts/install/servers.mjs'
+import { assert, describe, expect, it, onTestFinished } from 'vitest'
 import { backUp } from '../../server/src/database/back-up.ts'
 import { SqliteBackupFile } from '../../server/src/database/sqlite-backup-file.ts'
-import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
 import { CHESTS, GUESTS, village, villageRules } from './games/village.ts'
-import { readStored, releasesSince, restoreDump, temporaryFolder, unpackStored } from './stored-files.ts'
+import { postgresForDumps, readStored, releasesSince, temporaryFolder, unpackStored } from './stored-files.ts'
 
 async function expectVillage(database: string): Promise<void> {
   const server = await serve(village, villageRules, {
@@ -73,14 +71,9 @@ describe.each(['wasm', 'node'])('a SQLite file of 0.8.0 that a kill has left, wi
   })
 })
 
-describe.skipIf(findServer('postgres') === undefined)('PostgreSQL', () => {
-  let postgres: PostgresProcess
-  beforeAll(async () => {
-    postgres = await startPostgres([])
-  })
-  afterAll(() => postgres?.end())
+const loadDump = postgresForDumps()
 
-  for (const release of releasesSince('0.3.0'))
-    it(`of ${release} has its characters, world, leaderboard and ban`, async () =>
-      expectVillage(await restoreDump(postgres, readStored(release, 'village.sql.gz'))))
-})
+it.for(releasesSince('0.3.0'))(
+  'PostgreSQL of %s has its characters, world, leaderboard and ban',
+  async (release, { skip }) => expectVillage(await loadDump(readStored(release, 'village.sql.gz'), skip)),
+)

@@ -1,12 +1,10 @@
 /** `record/kept-matches.ts` says what happened in these matches. */
 import { readFileSync } from 'node:fs'
 import { join } from 'tickmesh/client'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { findServer } from '../../scripts/install/servers.mjs'
-import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { mineOf } from './games/mine.ts'
 import { asGuest, SET_UPS, startMine } from './mine-server.ts'
-import { releasesSince, restoreDump, restoreTab, unpackStored } from './stored-files.ts'
+import { postgresForDumps, releasesSince, restoreTab, unpackStored } from './stored-files.ts'
 
 const PATIENCE = { timeout: 30_000 }
 
@@ -39,18 +37,13 @@ async function expectResumed(folder: string, flags: readonly string[], hasEndedM
   expect(server.payouts()).toEqual(payouts)
 }
 
-let postgres: PostgresProcess | undefined
-beforeAll(async () => {
-  if (findServer('postgres') !== undefined) postgres = await startPostgres([])
-})
-afterAll(() => postgres?.end())
+const loadDump = postgresForDumps()
 
 for (const release of releasesSince('0.5.0'))
   describe(`matches that ${release} has kept resume whole, with the same effect ids`, () => {
     it.for(SET_UPS)('$name, on $database', async ({ name, database, flags }, { skip }) => {
       const folder = unpackStored(release, `kept-${name}`)
-      const url =
-        database === 'PostgreSQL' && (await restoreDump(postgres ?? skip(), readFileSync(`${folder}/dump.sql`)))
+      const url = database === 'PostgreSQL' && (await loadDump(readFileSync(`${folder}/dump.sql`), skip))
       // Before 0.7.0, a handover leaves ended matches to the old server.
       const hasEndedMatch = name !== 'handover' || !['0.5.0', '0.6.0'].includes(release)
       await expectResumed(folder, url ? [...flags, `--database=${url}`] : flags, hasEndedMatch)

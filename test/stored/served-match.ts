@@ -22,15 +22,13 @@ export const SERVER_SET_UPS = [
 ] as const
 
 export interface Served {
-  /** These go into `defineGame`. */
-  readonly definition: object
   readonly lasting: boolean
   readonly flags: readonly string[]
 }
 
 /** What the server's process runs. It prints each room that it restores. */
-export async function servedProgram({ definition, lasting }: Served) {
-  const { game, rules } = await loadProgram('dice', { build: BUILD, ...definition })
+export async function servedProgram({ lasting }: Served) {
+  const { game, rules } = await loadProgram('dice', { build: BUILD })
   const onRestore = (room: Room) =>
     void process.stdout.write(`restored ${JSON.stringify(momentOf(game, room, room.world))}\n`)
   const options = { graceMs: 120_000, limits: { maxBusyShare: 1 } }

@@ -1,18 +1,12 @@
 /** Opens the archives that `record/servers.ts` has stored. Their names say with which edition the match was played. */
 import { readFileSync } from 'node:fs'
-import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { findServer } from '../../scripts/install/servers.mjs'
-import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
+import { assert, describe, expect, it, onTestFinished } from 'vitest'
 import { SERVER_SET_UPS, startServed } from './served-match.ts'
-import { listStored, restoreDump, unpackStored } from './stored-files.ts'
+import { listStored, postgresForDumps, unpackStored } from './stored-files.ts'
 
 const ARCHIVES = listStored('servers').map(({ release, name }) => ({ release, name: name.replace('.tar.gz', '') }))
 
-let postgres: PostgresProcess | undefined
-beforeAll(async () => {
-  if (findServer('postgres') !== undefined) postgres = await startPostgres([])
-})
-afterAll(() => postgres?.end())
+const loadDump = postgresForDumps()
 
 describe('a server restores the same room as the release that has stored it', () => {
   it.for(ARCHIVES)('$name of $release', async ({ release, name }, { skip }) => {
@@ -20,9 +14,8 @@ describe('a server restores the same room as the release that has stored it', ()
     assert(setUp !== undefined)
     const { database, flags, lasting } = setUp
     const folder = unpackStored(release, `servers/${name}`)
-    const url = database === 'PostgreSQL' && (await restoreDump(postgres ?? skip(), readFileSync(`${folder}/dump.sql`)))
+    const url = database === 'PostgreSQL' && (await loadDump(readFileSync(`${folder}/dump.sql`), skip))
     const server = startServed(folder, {
-      definition: {},
       lasting,
       flags: url ? [...flags, `--database=${url}`] : flags,
     })

@@ -4,8 +4,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { onTestFinished, vi } from 'vitest'
-import type { PostgresProcess } from '../stores/postgres-process.ts'
+import { afterAll, onTestFinished, type TestContext, vi } from 'vitest'
+import { findServer } from '../../scripts/install/servers.mjs'
+import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
 import { openTab } from './browser-tab.ts'
 
 const ROOT = join(import.meta.dirname, 'releases')
@@ -44,12 +45,8 @@ export function restoreTab(folder: string, url: string): void {
   onTestFinished(() => void vi.unstubAllGlobals())
 }
 
-let databases = 0
-
-/** Loads the output of `pg_dump` into a new database, and returns its URL. */
-export async function restoreDump(postgres: PostgresProcess, dump: Buffer): Promise<string> {
-  const name = `restored_${++databases}`
-  await postgres.sql(`CREATE DATABASE ${name}`)
+/** Runs the output of `pg_dump` in an empty database. */
+export async function runDump(postgres: PostgresProcess, name: string, dump: Buffer | string): Promise<void> {
   // Only psql can send rows inline, so the server reads them from files.
   const script = dump.toString().replace(/FROM stdin;\n(.*?)^\\\.$/gms, (_all, rows: string, at: number) => {
     const file = join(postgres.dir, `${name}-${at}`)
@@ -57,5 +54,19 @@ export async function restoreDump(postgres: PostgresProcess, dump: Buffer): Prom
     return `FROM '${file}';`
   })
   await postgres.sql(script, name)
-  return `postgres://admin@127.0.0.1:${postgres.port}/${name}?sslmode=disable`
+}
+
+/** Returns a function that loads a dump into a new database, and returns its URL. Its first call starts PostgreSQL. */
+export function postgresForDumps() {
+  let started: Promise<PostgresProcess> | undefined
+  let databases = 0
+  afterAll(async () => (await started)?.end())
+  return async (dump: Buffer | string, skip: TestContext['skip']): Promise<string> => {
+    skip(findServer('postgres') === undefined, 'PostgreSQL is not installed.')
+    started ??= startPostgres([])
+    const [postgres, name] = [await started, `restored_${++databases}`]
+    await postgres.sql(`CREATE DATABASE ${name}`)
+    await runDump(postgres, name, dump)
+    return `postgres://admin@127.0.0.1:${postgres.port}/${name}?sslmode=disable`
+  }
 }

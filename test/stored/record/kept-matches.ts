@@ -2,15 +2,14 @@
  * Stores what a server with `keepMatches` leaves behind. Ann plays in the room `pit`, which Bob has left. Cy's match in
  * `shaft` has ended. The payouts of Bob and Cy are pending.
  */
-import { execFileSync } from 'node:child_process'
 import { rmSync, writeFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from 'tickmesh/client'
-import { startPostgres } from '../../stores/postgres-process.ts'
 import { openTab } from '../browser-tab.ts'
 import { mineOf } from '../games/mine.ts'
 import { asGuest, SET_UPS, startMine } from '../mine-server.ts'
 import { archive, scratchFolder } from './archive.ts'
+import { withDatabase } from './with-database.ts'
 
 const { game } = mineOf()
 
@@ -36,17 +35,11 @@ async function playUntil(signal: NodeJS.Signals, flags: readonly string[]): Prom
   return folder
 }
 
-for (const { name, signal, database, flags } of SET_UPS) {
-  const postgres = database === 'PostgreSQL' ? await startPostgres([]) : undefined
-  try {
-    const url = postgres && `postgres://admin@127.0.0.1:${postgres.port}/postgres?sslmode=disable`
-    const folder = await playUntil(signal, url ? [...flags, `--database=${url}`] : flags)
-    const dump = url && execFileSync('pg_dump', ['--no-owner', url], { encoding: 'utf8' })
-    if (dump) writeFileSync(`${folder}/dump.sql`, dump.replace(/^\\(un)?restrict .*/gm, ''))
+for (const { name, signal, database, flags } of SET_UPS)
+  await withDatabase(database, async (postgres) => {
+    const folder = await playUntil(signal, [...flags, ...postgres.flags])
+    postgres.dumpInto(folder)
     if (name === 'handover') rmSync(`${folder}/data`, { recursive: true })
     archive(folder, `kept-${name}`)
-  } finally {
-    await postgres?.end()
-  }
-}
+  })
 process.exit()

@@ -1,6 +1,6 @@
 /**
  * Stores three things of one match: the journal that a killed server leaves, the crash file of a later throw, and the
- * recording up to that throw. The further arguments name the matches, as in `dice`, or `dice-edition-3` up to 0.8.0.
+ * recording up to that throw. The further arguments name the matches, as in `dice`.
  */
 import { unpackCrash } from '../../../server/src/journal/crash-file.ts'
 import { readRestartFile } from '../../../server/src/journal/restart-file.ts'
@@ -9,8 +9,7 @@ import { BUILD, loadProgram, ROOM, replayRecording } from '../match-facts.ts'
 import { play, recorder, storeMatch } from './play-match.ts'
 
 for (const name of process.argv.slice(3)) {
-  const [gameName = '', edition] = name.split('-edition-')
-  const program = await loadProgram(gameName, { build: BUILD, ...(edition && { edition: Number(edition) }) })
+  const program = await loadProgram(name, { build: BUILD })
   const { record, recorded } = recorder()
   const { lab, files, crashes } = keepingLab(program, new Map(), { record })
   const clients = await play(lab, 9_000)

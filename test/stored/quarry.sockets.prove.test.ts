@@ -1,0 +1,72 @@
+/** Opens the files that `record/quarry.ts` has stored. It says what they have. */
+import { existsSync, writeFileSync } from 'node:fs'
+import { assert, describe, expect, it, onTestFinished } from 'vitest'
+import { restore } from '../../server/src/database/restore.ts'
+import { SqliteBackupFile } from '../../server/src/database/sqlite-backup-file.ts'
+import { freshRock, serveQuarry } from './games/quarry.ts'
+import { postgresForDumps, readStored, releasesSince, temporaryFolder, unpackStored } from './stored-files.ts'
+
+const PATIENCE = { timeout: 30_000 }
+/** Receipts expire after a year, so they must not age with the stored files. */
+const RENEW_RECEIPTS = `UPDATE tickmesh2_outbox SET due_ms = ${Date.now()} WHERE state = 'finished'`
+const loadDump = postgresForDumps()
+
+async function expectQuarry(database: string): Promise<void> {
+  const paid: unknown[] = []
+  const { server, enter, rock } = await serveQuarry({ database }, (amount) => paid.push(amount))
+  onTestFinished(() => server.close())
+  const { accounts } = server
+  assert(accounts !== undefined)
+  const [ann, bob] = [await enter('ann', 'pit'), await enter('bob', 'pit')]
+  expect(ann.attributes.digs).toBe(2)
+  expect(Buffer.compare(rock(), freshRock().with(5, 255).with(399_000, 255))).toBe(0)
+  const gold = async () => [(await ann.request('look', {})).gold, (await bob.request('look', {})).gold]
+  await expect.poll(gold, PATIENCE).toEqual([103, 520])
+  await expect.poll(() => paid, PATIENCE).toEqual([7])
+
+  await Promise.all([ann.leave(), bob.leave()])
+  const repeats = [
+    await accounts.deliver('ann', 'gold', 3, { id: 'order-1' }),
+    await accounts.deliver('bob', 'gold', 500, { id: 'order-2' }),
+    await accounts.change('ann', [{ path: 'gold', add: 100 }], { id: 'ticket-1' }),
+    await accounts.change('bob', [{ path: 'gold', add: 20 }], { id: 'ticket-2' }),
+  ]
+  expect(repeats).toMatchObject(Array(4).fill({ isRepeated: true }))
+  const saved = async (account: string) => (await accounts.history(account)).data
+  await expect.poll(() => Promise.all(['ann', 'bob'].map(saved)), PATIENCE).toEqual([{ gold: 103 }, { gold: 520 }])
+  await server.close()
+}
+
+async function expectFile(path: string): Promise<void> {
+  const file = await SqliteBackupFile.open(path)
+  file.store.query(RENEW_RECEIPTS)
+  file.close()
+  await expectQuarry(path)
+}
+
+describe.each(releasesSince('0.9.0'))('%s', (release) => {
+  describe('has its world in pieces and its pending effect, and each delivery and edit counts once', () => {
+    it('in a killed SQLite file', () => expectFile(`${unpackStored(release, 'quarry-killed')}/quarry.db`))
+
+    it('in PostgreSQL', async ({ skip }) => {
+      const dump = `${readStored(release, 'quarry.sql.gz')}; SET search_path = public; ${RENEW_RECEIPTS}`
+      await expectQuarry(await loadDump(dump, skip))
+    })
+
+    it('in a restored backup of PostgreSQL', async () => {
+      const folder = temporaryFolder()
+      writeFileSync(`${folder}/backup.db`, readStored(release, 'quarry-backup.db.gz'))
+      await restore(`${folder}/backup.db`, `${folder}/quarry.db`, 'own')
+      await expectFile(`${folder}/quarry.db`)
+    })
+  })
+
+  it('has its pending effect in the outbox file', async () => {
+    const [matchesDir, paid] = [temporaryFolder(), [] as unknown[]]
+    writeFileSync(`${matchesDir}/effects.outbox`, readStored(release, 'quarry.outbox'))
+    const { server } = await serveQuarry({ database: 'memory', matchesDir }, (amount) => paid.push(amount))
+    onTestFinished(() => server.close())
+    await expect.poll(() => existsSync(`${matchesDir}/effects.outbox`), PATIENCE).toBe(false)
+    expect(paid).toEqual([7])
+  })
+})
