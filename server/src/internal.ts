@@ -45,5 +45,6 @@ export const loadCrashReader = async () => (await import('./journal/crash-file.t
 export { memoryLimitsReader } from './platform/container-limits.ts'
 export { type MemoryLimit, tightestOf } from './platform/memory-limits.ts'
 export { watchForHangs } from './platform/watchdog.ts'
+export { LineChannel } from './rpc/line-channel.ts'
 export { bytesForRooms } from './tick/memory-headroom.ts'
 export { acceptsEncoding } from './transport/accepts-encoding.ts'

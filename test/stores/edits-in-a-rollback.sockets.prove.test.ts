@@ -54,7 +54,7 @@ async function withStore(root: string, where: string, work: (store) => Promise<u
   const isPostgres = where.startsWith('postgres:')
   const file = await import(join(root, 'server/src/database', isPostgres ? 'postgres-store.ts' : 'sqlite-file.ts'))
   const backend = await (file.openPostgresStore ?? file.openSqliteFile)({ where, endsRuns: false })
-  const { ask } = askerOf(() => ({ ask: (name, given, done) => backend.handle({ id: 1, name, given }, done) }))
+  const { ask } = askerOf(() => ({ ask: (name, given, done) => backend.handle({ name, given }, done) }))
   try {
     return await work({
       ask,

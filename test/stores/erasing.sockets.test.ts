@@ -56,7 +56,7 @@ it('when an account is deleted, no byte of it is left in the file, and a backup 
   const { file, holding } = await usedFile()
   const owner = await openSqliteFile({ where: file, endsRuns: true })
   const send = (name: Request['name'], given: unknown) =>
-    new Promise<Outcome>((done) => owner.handle({ id: 1, name, given }, done))
+    new Promise<Outcome>((done) => owner.handle({ name, given }, done))
   const answers = await Promise.all([send('backUp', `${file}.copy`), send('deleteAccount', { account: 'Zebediah-id' })])
   expect(answers).toMatchObject([{ ok: true }, { result: 'deleted' }])
   expect([holding('Zebediah'), holding('Annabel')]).toEqual([['game.db.copy'], ['game.db', 'game.db.copy']])

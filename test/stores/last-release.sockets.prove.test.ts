@@ -42,7 +42,7 @@ async function openerOf(release: string, file: string, name: string): Promise<Op
 async function connect(open: Open, where: string) {
   const backend = await open({ where, endsRuns: false })
   const asker = askerOf(() => ({
-    ask: (name, given, done) => backend.handle({ id: 1, name, given }, done as (outcome: Outcome) => void),
+    ask: (name, given, done) => backend.handle({ name, given }, done as (outcome: Outcome) => void),
   }))
   async function play(account: string, version: number, scores: Record<string, number>) {
     const { hold, save } = await asker.room()

@@ -4,6 +4,7 @@ import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
 import { StoreRpcClient } from '../../server/src/database/store-rpc-client.ts'
 import { READ_ADDITIONS } from '../../server/src/database/table-schema.ts'
+import { Rpc } from '../../server/src/rpc/rpc.ts'
 import { RECORD_ENTRIES } from '../../server/src/store/admin-api.ts'
 import { operatorsInMemory } from '../../server/src/store/memory-admin-operations.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
@@ -179,13 +180,14 @@ it('tables with the additions of a newer release are used as they are', () => {
 
 it('only so many requests wait for a store that hangs, and all fail when its channel breaks', async () => {
   let breakChannel = (_cause: unknown): void => {}
-  const store = await new StoreRpcClient(async (_receive, broken) => {
+  const store = await new StoreRpcClient(async (broken) => {
     breakChannel = broken
-    return { send() {}, async close() {} }
+    return { rpc: new Rpc({ on() {} }, {}, String), async close() {} }
   }).open()
   let failures = 0
   for (let count = 0; count < 5_000; count++) store.ask('openRun', null, ({ ok }) => ok || failures++)
   expect(failures).toBe(5_000 - 4_096)
   breakChannel('ended')
+  await new Promise(setImmediate)
   expect(failures).toBe(5_000)
 })

@@ -42,7 +42,7 @@ export const Match = (_: { room: RoomOf<typeof game> | undefined; onHelp: () => 
 `
 const CONFIG = {
   extends: `${root}tsconfig.base.json`,
-  compilerOptions: { lib: ['ES2023', 'DOM', 'DOM.Iterable'], types: ['node'], jsx: 'react-jsx' },
+  compilerOptions: { lib: ['ES2026', 'DOM', 'DOM.Iterable'], types: ['node'], jsx: 'react-jsx' },
   include: ['*'],
 }
 

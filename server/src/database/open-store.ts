@@ -4,10 +4,13 @@ import { dirname, extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { NetError } from '@tickmesh/shared'
+import { messageOf } from '@tickmesh/shared/internal'
+import { LineChannel } from '../rpc/line-channel.ts'
+import { Rpc } from '../rpc/rpc.ts'
 import { placeOf } from './database-location.ts'
-import { dialOwner, jsonChannel } from './sqlite-lock-socket.ts'
+import { dialOwner } from './sqlite-lock-socket.ts'
 import { StoreRpcClient } from './store-rpc-client.ts'
-import { failure, isUrl, OPENED, type Opening, type Reply, type Warn } from './thread-messages.ts'
+import { failure, isUrl, type Opening, type ParentCalls, type StoreCalls, type Warn } from './thread-messages.ts'
 
 export { placeOf }
 
@@ -25,28 +28,21 @@ export function openStore(
 ): Promise<StoreRpcClient> {
   const where = placeOf(given)
   let starts = 0
-  const store = new StoreRpcClient(async (receive, broken) => {
+  const store = new StoreRpcClient(async (broken) => {
     const thread = startThread({ ...opening, where, endsRuns: opening.endsRuns && starts++ === 0 })
     const ended = new Promise((resolve) => thread.once('exit', resolve))
-    await new Promise<void>((resolve, reject) => {
-      thread.on('error', (error: Error) => reject(withPreloadHint(error)))
-      thread.on('message', (reply: Reply | string) => {
-        if (typeof reply === 'string') warn(reply)
-        else if (reply.id !== OPENED) receive(reply)
-        else if (reply.outcome.ok) resolve()
-        else reject(new Error(reply.outcome.problem))
-      })
-    })
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    const own: ParentCalls = {
+      warn,
+      opened: (outcome) => (outcome.ok ? resolve() : reject(new Error(outcome.problem))),
+    }
+    const rpc = new Rpc<StoreCalls>(thread, own, messageOf)
+    thread.on('error', (error: Error) => reject(withPreloadHint(error)))
+    await promise
     thread
       .on('error', (error: Error) => broken(withPreloadHint(error)))
       .on('exit', () => broken('its thread has ended'))
-    return {
-      send: (request) => thread.postMessage(request),
-      async close() {
-        thread.postMessage('close')
-        await ended
-      },
-    }
+    return { rpc, close: () => Promise.all([rpc.ask('close', undefined).catch(() => {}), ended]) }
   })
   return store.open().catch((error: unknown) => Promise.reject(unusable(where, error)))
 }
@@ -60,12 +56,11 @@ function withPreloadHint(error: Error): Error {
 
 /** Reaches a file that another process owns. Throws BAD_STATE. */
 export function dialStore(file: string): Promise<StoreRpcClient> {
-  const store = new StoreRpcClient(async (receive, broken) => {
+  const store = new StoreRpcClient(async (broken) => {
     const socket = await dialOwner(file)
     if (socket === undefined) throw new Error('No process owns the file.')
     socket.on('close', () => broken('the process that owns the file has closed it'))
-    const send = jsonChannel<Reply>(socket, receive)
-    return { send, close: async () => void socket.destroy() }
+    return { rpc: new Rpc<StoreCalls>(new LineChannel(socket), {}, messageOf), close: async () => socket.destroy() }
   })
   return store.open().catch((error: unknown) => Promise.reject(unusable(file, error)))
 }

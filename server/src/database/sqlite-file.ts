@@ -5,10 +5,13 @@ import { type FileHandle, open, rename, rm, writeFile } from 'node:fs/promises'
 import type { Socket } from 'node:net'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises'
+import { messageOf } from '@tickmesh/shared/internal'
+import { LineChannel } from '../rpc/line-channel.ts'
+import { Rpc } from '../rpc/rpc.ts'
 import { UNKNOWN_OPERATION } from '../store/unknown-operation.ts'
 import { TRANSACTIONS } from './sql-statements.ts'
 import { loadSqlite } from './sqlite-driver.ts'
-import { jsonChannel, ownFile } from './sqlite-lock-socket.ts'
+import { ownFile } from './sqlite-lock-socket.ts'
 import { type SqliteRequest, SqliteStore } from './sqlite-store.ts'
 import { wipeSteps } from './sqlite-wipe.ts'
 import { type Backend, failure, type Opening, type Outcome, type Request, type Warn } from './thread-messages.ts'
@@ -69,9 +72,8 @@ class SqliteFile implements Backend {
 
   accept(socket: Socket): void {
     this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)))
-    const send = jsonChannel<Request>(socket, (request) =>
-      this.handle(request, (outcome) => send({ id: request.id, outcome })),
-    )
+    const handle = (request: Request) => new Promise((done) => this.handle(request, done))
+    new Rpc(new LineChannel(socket), { handle }, messageOf)
   }
 
   handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
@@ -99,9 +101,12 @@ class SqliteFile implements Backend {
       awaited = this.#jobs
       await awaited
     }
-    for (const socket of this.#sockets) socket.destroy()
+    for (const socket of this.#sockets) socket.pause()
     this.#store.close()
     this.#owner.release()
+    // The last commit's answers are still on their way to the sockets.
+    await nextTurn()
+    for (const socket of this.#sockets) socket.destroy()
     await this.#handle?.close()
   }
 

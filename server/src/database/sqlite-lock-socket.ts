@@ -10,7 +10,6 @@ import { connect, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as wait } from 'node:timers/promises'
-import { isRecord, parseJson } from '@tickmesh/shared/internal'
 
 /** macOS allows 103 bytes, and Linux 107. */
 const MAX_PATH_BYTES = 100
@@ -72,22 +71,6 @@ export async function dialOwner(file: string): Promise<Socket | undefined> {
     if (socket !== undefined) return socket
   }
   return undefined
-}
-
-/** Each message is a line of JSON. Returns the function that sends a message. */
-export function jsonChannel<In>(socket: Socket, receive: (message: In) => void): (message: object) => void {
-  let begun = ''
-  socket.on('error', () => socket.destroy())
-  socket.setEncoding('utf8').on('data', (text: string) => {
-    const lines = text.split('\n')
-    lines[0] = begun + lines[0]
-    begun = lines.pop() ?? ''
-    for (const message of lines.map(parseJson)) {
-      if (!isRecord(message)) return void socket.destroy()
-      receive(message as In)
-    }
-  })
-  return (message) => void socket.write(`${JSON.stringify(message)}\n`)
 }
 
 function prefixOf(given: string): string {

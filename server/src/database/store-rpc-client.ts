@@ -1,16 +1,14 @@
-/**
- * A store in another thread or process. If the channel to it breaks, a later request opens a new one. The other process
- * may be of 0.8.0, whose messages birpc ignores. birpc also hides how many calls wait, which the limits here need.
- */
+/** A store in another thread or process. If the channel to it breaks, a later request opens a new one. */
+import type { Rpc } from '../rpc/rpc.ts'
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
-import { failure, type Outcome, type Reply, type Request } from './thread-messages.ts'
+import { failure, type Outcome, type Request, type StoreCalls } from './thread-messages.ts'
 
-export interface Channel {
-  send(request: Request): void
-  close(): Promise<void>
+interface Channel {
+  readonly rpc: Rpc<StoreCalls>
+  close(): Promise<unknown>
 }
 
-export type OpenChannel = (receive: (reply: Reply) => void, broken: (cause: unknown) => void) => Promise<Channel>
+type OpenChannel = (broken: (cause: unknown) => void) => Promise<Channel>
 
 /** Further requests fail at once. */
 const MAX_WAITING = 4_096
@@ -22,11 +20,10 @@ export class StoreRpcClient implements Store {
   /** How many requests have ended, with or without success. */
   answered = 0
   readonly #openChannel: OpenChannel
-  readonly #waiting = new Map<number, (outcome: Outcome) => void>()
   #channel: Promise<Channel> | undefined
   #refusal: { readonly outcome: Outcome; readonly untilMs: number } | undefined
   #silentSinceMs = 0
-  #ids = 0
+  #waiting = 0
 
   constructor(openChannel: OpenChannel) {
     this.#openChannel = openChannel
@@ -53,16 +50,20 @@ export class StoreRpcClient implements Store {
 
   #send(name: Request['name'], given: unknown, done: (outcome: Outcome) => void): void {
     const nowMs = performance.now()
-    const { size } = this.#waiting
     if (this.#refusal !== undefined && nowMs < this.#refusal.untilMs) return done(this.#refusal.outcome)
-    if (size === 0) this.#silentSinceMs = nowMs
-    if (size >= MAX_WAITING || nowMs - this.#silentSinceMs > STUCK_MS)
-      return done(failure(`${size} requests wait for it already`))
-    const id = ++this.#ids
-    this.#waiting.set(id, done)
-    this.#connect()
-      .then((channel) => channel.send({ id, name, given }))
-      .catch((error: unknown) => this.#receive({ id, outcome: failure(error) }))
+    if (this.#waiting === 0) this.#silentSinceMs = nowMs
+    if (this.#waiting >= MAX_WAITING || nowMs - this.#silentSinceMs > STUCK_MS)
+      return done(failure(`${this.#waiting} requests wait for it already`))
+    this.#waiting++
+    void this.#connect()
+      .then(({ rpc }) => rpc.ask('handle', { name, given }))
+      .catch(failure)
+      .then((outcome) => {
+        this.#waiting--
+        this.#silentSinceMs = performance.now()
+        this.answered++
+        done(outcome)
+      })
   }
 
   #connect(): Promise<Channel> {
@@ -72,19 +73,11 @@ export class StoreRpcClient implements Store {
       const outcome = failure(cause)
       this.#channel = undefined
       this.#refusal = { outcome, untilMs: Math.max(this.#refusal?.untilMs ?? 0, performance.now() + REOPEN_MS) }
-      for (const id of this.#waiting.keys()) this.#receive({ id, outcome })
+      channel.then(({ rpc }) => rpc.rejectPending(outcome.problem)).catch(() => {})
     }
-    const channel = this.#openChannel((reply) => this.#receive(reply), broken)
+    const channel = this.#openChannel(broken)
     this.#channel = channel
     channel.catch(broken)
     return channel
-  }
-
-  #receive({ id, outcome }: Reply): void {
-    const done = this.#waiting.get(id)
-    this.#waiting.delete(id)
-    this.#silentSinceMs = performance.now()
-    this.answered++
-    done?.(outcome)
   }
 }

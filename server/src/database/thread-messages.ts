@@ -2,7 +2,6 @@
 import type { Operation } from '../store/store-api.ts'
 
 export interface Request {
-  readonly id: number
   /** `backUp` gets the path of the copy. */
   readonly name: Operation | 'backUp'
   readonly given: unknown
@@ -10,15 +9,19 @@ export interface Request {
 
 export type Outcome = { readonly ok: true; readonly result: unknown } | ReturnType<typeof failure>
 
-export interface Reply {
-  readonly id: number
-  readonly outcome: Outcome
+/** What the thread or process that has the database answers. Only a thread has `close`, which ends it. */
+export interface StoreCalls {
+  handle(request: Request): Outcome
+  close(): void
 }
 
-/** The id of a thread's first reply, which says whether it has opened the database. */
-export const OPENED = 0
+/** What a thread tells its parent. */
+export interface ParentCalls {
+  opened(outcome: Outcome): void
+  readonly warn: Warn
+}
 
-/** Reports that a database works only in part. A thread sends such a warning as a string. */
+/** Reports that a database works only in part. */
 export type Warn = (message: string) => void
 
 export interface Opening {

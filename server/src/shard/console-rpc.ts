@@ -1,23 +1,23 @@
-/**
- * Lets the console of one shard ask another, over the cluster port. Each call has a connection of its own, on which
- * one line of JSON goes each way, as in 0.8.0. So there are no ids for a library such as birpc to match.
- */
-import type { Duplex } from 'node:stream'
+/** Lets the console of one shard ask another, over the cluster port. Each call has a connection of its own. */
+import type { Socket } from 'node:net'
 import { NetError } from '@tickmesh/shared'
 import { messageOf } from '@tickmesh/shared/internal'
 import { CONSOLE_STREAM, type ProxyDialer } from '../cluster/net/proxy-dialer.ts'
 import type { Member } from '../core/membership.ts'
+import { LineChannel } from '../rpc/line-channel.ts'
+import { Rpc } from '../rpc/rpc.ts'
 
 export const MAX_ANSWER_BYTES = 33_554_432
 /** Connections beyond this are closed. */
 const MAX_TAKEN = 64
 /** A connection ends after this time, whatever it waits for. */
 const CALL_MS = 5_000
-const NEW_LINE = 10
+/** For what surrounds an answer on the wire. */
+const ENVELOPE_BYTES = 100
 
 export class ConsoleRpc {
-  /** Answers the line of another shard. */
-  answer: ((line: string) => Promise<string>) | undefined
+  /** Answers another shard. */
+  answer: ((asked: unknown) => Promise<object>) | undefined
   /** The other members of the newest membership that this shard was in. */
   readonly others: () => readonly Member[]
   readonly #streams: Pick<ProxyDialer, 'open'>
@@ -29,45 +29,39 @@ export class ConsoleRpc {
   }
 
   /** Resolves with the answer. Rejects with NOT_READY. */
-  async ask({ name, address }: Pick<Member, 'name' | 'address'>, line: string): Promise<string> {
+  async ask({ name, address }: Pick<Member, 'name' | 'address'>, asked: object): Promise<unknown> {
     const stream = await this.#streams.open(address, CONSOLE_STREAM).catch((error: unknown) => {
       throw new NetError('NOT_READY', `the shard ${name} cannot be reached: ${messageOf(error)}.`, 'Try again.')
     })
-    stream.write(`${line}\n`)
-    const answer = await firstLine(stream)
-    stream.destroy()
-    if (answer !== undefined) return answer
-    throw new NetError(
-      'NOT_READY',
-      `the shard ${name} did not answer.`,
-      'It may have acted: look before you try again.',
-    )
+    try {
+      return await rpcOn(stream, {}).ask('answer', asked)
+    } catch {
+      throw new NetError(
+        'NOT_READY',
+        `the shard ${name} did not answer.`,
+        'It may have acted: look before you try again.',
+      )
+    } finally {
+      stream.destroy()
+    }
   }
 
-  async take(stream: Duplex): Promise<void> {
+  take(stream: Socket): void {
     stream.once('close', () => this.#taken--)
-    const line = ++this.#taken > MAX_TAKEN ? undefined : await firstLine(stream)
-    const answer = line === undefined ? undefined : await this.answer?.(line).catch(() => undefined)
-    if (answer === undefined) stream.destroy()
-    else stream.end(`${answer}\n`)
+    if (++this.#taken > MAX_TAKEN) stream.destroy()
+    else rpcOn(stream, { answer: this.answer })
   }
 }
 
-/** Resolves with undefined if the stream ends before a whole line, or if that is too long. */
-function firstLine(stream: Duplex): Promise<string | undefined> {
+/** Reads only one message, so a connection cannot start more than one action. */
+function rpcOn(stream: Socket, own: object): Rpc<{ answer(asked: object): unknown }> {
+  const lines = new LineChannel(stream)
+  const rpc = new Rpc({ on: lines.once.bind(lines), send: lines.send.bind(lines) }, own, () => 'It failed.')
   const deadline = setTimeout(() => stream.destroy(), CALL_MS)
-  const chunks: Buffer[] = []
-  let length = 0
-  return new Promise((resolve) => {
-    stream.once('close', () => {
-      clearTimeout(deadline)
-      resolve(undefined)
-    })
-    stream.on('data', (chunk: Buffer) => {
-      length += chunk.length
-      if (length > MAX_ANSWER_BYTES + 1) return void stream.destroy()
-      chunks.push(chunk)
-      if (chunk.at(-1) === NEW_LINE) resolve(Buffer.concat(chunks.splice(0)).toString().trimEnd())
-    })
+  stream.on('data', () => stream.bytesRead > MAX_ANSWER_BYTES + ENVELOPE_BYTES && stream.destroy())
+  stream.once('close', () => {
+    clearTimeout(deadline)
+    rpc.rejectPending('The connection has closed.')
   })
+  return rpc
 }

@@ -49,9 +49,9 @@ function twoShards() {
       record: { add },
       bans: { ban: async (subject: string) => void recorded.push(`banned ${subject}`) },
     }
-    const ask = async (_: unknown, line: string): Promise<string> => {
+    const ask = async (_: unknown, call: object) => {
       if (cluster.isCut) throw new NetError('NOT_READY', 'b is silent.')
-      return b.runner.answer(line, tokens)
+      return JSON.parse(JSON.stringify(await b.runner.answer(call, tokens)))
     }
     const runner: AdminActionRunner = new AdminActionRunner(ACTIONS, parts as unknown as ConsoleParts, {
       operator: { name, locate: async () => cluster.found },
@@ -95,9 +95,9 @@ it('each shard checks token and right itself, and no token has the right of the 
   const { run, b } = twoShards()
   await expect(run('shout', {}, READS)).rejects.toMatchObject({ code: 'REQUEST_REFUSED' })
   await expect(run('pause')).rejects.toThrow('only under "tickmesh dev"')
-  const lines = [...[READS, '', undefined].map((token) => JSON.stringify({ name: 'shout', token })), 'rubbish']
-  const answers = await Promise.all(lines.map((line) => b.runner.answer(line, tokens)))
-  expect(answers.map((answer) => JSON.parse(answer).code)).toEqual([
+  const calls = [...[READS, '', undefined].map((token) => ({ name: 'shout', token })), 'rubbish']
+  const answers = await Promise.all(calls.map((call) => b.runner.answer(call, tokens)))
+  expect(answers.map((answer) => 'code' in answer && answer.code)).toEqual([
     'REQUEST_REFUSED',
     'BAD_STATE',
     'BAD_STATE',

@@ -165,5 +165,5 @@ it('the operator learns that a shard which did not answer may have acted', async
   onTestFinished(() => void other.close())
   const member = { name: 'b', address: `127.0.0.1:${Object(other.address()).port}` }
   const calls = new ConsoleRpc(new ProxyDialer(keyring), () => [])
-  await expect(calls.ask(member, '{}')).rejects.toThrow('the shard b did not answer. It may have acted')
+  await expect(calls.ask(member, {})).rejects.toThrow('the shard b did not answer. It may have acted')
 })

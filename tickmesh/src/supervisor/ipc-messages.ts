@@ -12,6 +12,13 @@ import type { Trial } from './simulated-regions.ts'
  */
 export const SUPERVISED = 'SUPERVISED_TICKMESH_SHARD'
 
+/**
+ * The file descriptor, in the shard, of a pipe for calls and orders. Node's own channel also carries the players'
+ * sockets, one for each turn of the shard's event loop, and all later messages wait behind them. In a rush, a shard
+ * would then get no vote from its supervisor. A shard with a port of its own gets no sockets, and so has no such pipe.
+ */
+export const PIPE_FD = 4
+
 export interface ShardRole {
   /** From 1. */
   readonly number: number

@@ -4,12 +4,13 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import type { Variables } from '@tickmesh/server'
+import { LineChannel } from '@tickmesh/server/internal'
 import { messageOf } from '@tickmesh/shared/internal'
 import { killOnParentExit } from '../processes/kill-on-parent-exit.ts'
 import { ProcessRpc } from '../processes/process-rpc.ts'
 import { type Build, foldersOf } from './build-copies.ts'
-import { ControlChannel, PIPE_FD } from './control-channel.ts'
 import {
+  PIPE_FD,
   type ShardCalls,
   type ShardHeartbeat,
   type ShardMessage,
@@ -61,7 +62,7 @@ export class ShardProcess {
   /** Why the shard could not start. */
   problem: string | undefined
   readonly #child: ChildProcess
-  readonly #control: ControlChannel | ChildProcess
+  readonly #control: LineChannel | ChildProcess
   readonly #ended: Promise<void>
   /** Connections that wait to be handed over. */
   readonly #unsent = new Set<Socket>()
@@ -104,7 +105,7 @@ export class ShardProcess {
     })
     this.#child = child
     const pipe = child.stdio?.[PIPE_FD]
-    this.#control = pipe instanceof Socket ? new ControlChannel(pipe) : child
+    this.#control = pipe instanceof Socket ? new LineChannel(pipe) : child
     this.calls = new ProcessRpc(this.#control, owner.calls, messageOf)
     for (const input of [child.stdout, child.stderr])
       if (input) createInterface({ input }).on('line', (line) => line !== '' && owner.said(line))

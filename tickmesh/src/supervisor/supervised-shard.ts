@@ -4,7 +4,7 @@ import type { EventEmitter } from 'node:events'
 import { Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Authority, Log, Server, Variables } from '@tickmesh/server'
-import { announceHangLimit, DEFAULT_HANG_MS, onHangLimit, shardSummaryOf } from '@tickmesh/server/internal'
+import { announceHangLimit, DEFAULT_HANG_MS, LineChannel, onHangLimit, shardSummaryOf } from '@tickmesh/server/internal'
 import { Impairment, impairLink, type Link, messageOf } from '@tickmesh/shared/internal'
 import { realTime } from '../platform/real-time.ts'
 import { ProcessRpc } from '../processes/process-rpc.ts'
@@ -13,8 +13,8 @@ import { startOptions } from '../project/load-built-game.ts'
 import { pageUrl } from '../project/page-url.ts'
 import { startBuilt } from '../project/start-built-game.ts'
 import { explained } from '../project/user-error-text.ts'
-import { ControlChannel, PIPE_FD } from './control-channel.ts'
 import {
+  PIPE_FD,
   type ShardCalls,
   type ShardMessage,
   type ShardRole,
@@ -37,7 +37,7 @@ export async function runSupervised(args: readonly string[]): Promise<number> {
   // Some tools send the supervisor's signal to all its processes.
   process.on('SIGHUP', () => {})
   const own: ShardCalls = { metrics: async () => '' }
-  const control = role.sharing === undefined ? process : new ControlChannel(new Socket({ fd: PIPE_FD }))
+  const control = role.sharing === undefined ? process : new LineChannel(new Socket({ fd: PIPE_FD }))
   const supervisor = new ProcessRpc<SupervisorCalls>(control, own, messageOf)
   let keepsMatches = false
   const supervisorKey = restoreOperatorKey(role)

@@ -47,16 +47,19 @@ export class AdminActionRunner {
   }
 
   /** Answers another shard. Each shard checks the token itself, because a cluster without a key lets all local programs in. */
-  async answer(line: string, tokens: ConsoleTokens): Promise<string> {
+  async answer(call: unknown, tokens: ConsoleTokens): Promise<Reply> {
     try {
-      const { name, args, token } = argsOf(line)
+      if (!isRecord(call)) throw new NetError('BAD_ARGUMENT', 'the call of another shard is no object.')
+      const { name, args, token } = call
       const operator = tokens.operatorOf(String(token))
       if (operator === undefined)
         throw new NetError('BAD_STATE', `${this.#here} does not know your token.`, 'Give all shards the same tokens.')
       const asked = { name: String(name), args: isRecord(args) ? args : {}, operator }
-      return boundedJson({ result: await this.#runHere(this.#allowed(asked), asked) })
+      const reply = { result: await this.#runHere(this.#allowed(asked), asked) }
+      boundedJson(reply)
+      return reply
     } catch (error) {
-      return JSON.stringify(this.#explained('of another shard', error).reason)
+      return this.#explained('of another shard', error).reason
     }
   }
 
@@ -119,8 +122,7 @@ export class AdminActionRunner {
   }
 
   async #runThere(member: Member, { name, args, operator }: Asked): Promise<unknown> {
-    const line = await this.#shard?.calls.ask(member, JSON.stringify({ name, args, token: operator.token }))
-    const reply: Reply = JSON.parse(line ?? '')
+    const reply = (await this.#shard?.calls.ask(member, { name, args, token: operator.token })) as Reply
     if ('result' in reply) return reply.result
     throw new NetError(reply.code, reply.message)
   }

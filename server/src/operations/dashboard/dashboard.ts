@@ -60,7 +60,7 @@ export class Dashboard {
     })
     const runner = async () =>
       new AdminActionRunner((await import('./admin-action-table.ts')).ACTIONS, { ...source, health }, shard)
-    if (shard !== undefined) shard.calls.answer = async (line) => (await runner()).answer(line, this.#door.tokens)
+    if (shard !== undefined) shard.calls.answer = async (call) => (await runner()).answer(call, this.#door.tokens)
     if (!this.#isOn) return () => false
     if (this.#door.hasOperators) this.#repeat(NOTE_EVERY_MS, () => minute.note(performance.now()))
     if (shard !== undefined) this.#follow(source, shard.operator)
