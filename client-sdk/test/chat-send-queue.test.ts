@@ -7,9 +7,12 @@ function chat() {
   const host = { now: () => scheduler.now(), at: scheduler.at.bind(scheduler), random: () => 0.5 }
   const lobby = { isConnected: true }
   const sent: { readonly text: string; readonly atMs: number }[] = []
-  const lines = new ChatSendQueue(host, (message) => {
-    if (lobby.isConnected) sent.push({ text: (message as { text: string }).text, atMs: scheduler.now() })
-    return lobby.isConnected
+  const lines: ChatSendQueue = new ChatSendQueue(host, (message) => {
+    if (!lobby.isConnected) return false
+    const { text, n } = message as { text: string; n: number }
+    sent.push({ text, atMs: scheduler.now() })
+    scheduler.at(scheduler.now() + 10, () => lines.confirmed(n))
+    return true
   })
   const run = (ms: number) => scheduler.runUntil(scheduler.now() + ms)
   return { lobby, sent, lines, run }
@@ -34,7 +37,7 @@ it('chat lines wait while the lobby is not connected', () => {
   run(5_000)
   expect(sent).toEqual([])
   lobby.isConnected = true
-  lines.connected(true)
+  lines.connected()
   expect(sent).toHaveLength(1)
 })
 

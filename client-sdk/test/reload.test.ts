@@ -203,7 +203,6 @@ describe('the hello of a client', () => {
     expect(Object.keys(lab.server.hellos[1] ?? {}).sort()).toEqual(
       [
         ...Object.keys(CLIENT_CAPABILITIES),
-        'patchesLists',
         'create',
         'game',
         'heard',

@@ -42,8 +42,7 @@ export function roomView(room) {
   const onPick = (/** @type {number} */ entity) => choose({ entity })
   const map = roomMap(moment, { room, levelKey, seat: chosen?.seat, onPick, ...past?.onMap })
   const note = seatNote(chosen?.seat, past !== undefined)
-  // Shards of 0.8.0 report no notices.
-  const notices = (live.notices ?? []).map(({ to, ...notice }) => ({ ...notice, room: to === 'room' ? room : null }))
+  const notices = live.notices.map(({ to, ...notice }) => ({ ...notice, room: to === 'room' ? room : null }))
   return html`<div class="title"><h1>${text(room)}</h1>
       <span id="room-state" class="badge ${state === 'running' ? 'good' : staleness || state === 'held' ? 'bad' : 'dim'}">${STATES[state] ?? state}</span>
       <small>${text(live.game)}, tick <span id="room-tick">${live.tick}</span></small>

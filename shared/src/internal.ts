@@ -217,7 +217,6 @@ export {
   safeLine,
   withoutInvisible,
 } from './names/sanitize-text.ts'
-export { CLOSURE_TIMERS } from './options/other-framework-hints.ts'
 export { adviceForTimer } from './options/set-timeout-warning.ts'
 export type { Advice } from './options/usage-warning.ts'
 export { clearSlots } from './platform/clear-slots.ts'
@@ -356,7 +355,7 @@ export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
 export { usesOwnHeldInputs } from './wire/inputs/late-press.ts'
 export { assertPlain } from './wire/messages/assert-plain.ts'
 export { type AttributePatch, afterPatch, applyPatch, reshaped } from './wire/messages/attribute-patch.ts'
-export { CLIENT_CAPABILITIES, SERVER_CAPABILITIES } from './wire/messages/capabilities.ts'
+export { CLIENT_CAPABILITIES } from './wire/messages/capabilities.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
 export type {
   ClientMessage,
@@ -406,7 +405,6 @@ export {
   INPUT,
   KILL_CAM_FRAGMENT,
   LEVEL_PIECE,
-  OLDEST_PROTOCOL_VERSION,
   PROTOCOL_VERSION,
   PROVISIONAL_SNAPSHOT,
   SHORT_ATTR,

@@ -156,7 +156,7 @@ describe('a crate that a truck carries 20 units in a tick', () => {
       truck.x += 20
       drive(truck, world)
     }
-    const crate = { max: 16, fields: { x: place, y: place, on: parentRef() }, index: placeIndex(4), step: stepCrate }
+    const crate = { max: 16, fields: { x: place, y: place, on: parentRef() }, index: placeIndex(), step: stepCrate }
     const entities = { crate, truck: { fields: { x: place, y: place }, step } }
     const game = defineGame({ id: 'haul', tickRate: 20, input: {}, entities })
     const match = testMatch(game, {})

@@ -3,7 +3,6 @@ import { expect } from 'vitest'
 import { ArenaShards } from '../../bench/src/shards/arena-shards.ts'
 import type { Account, MatchPlayers } from '../../bench/src/shards/match-players.ts'
 import type { Shard } from '../../bench/src/shards/shard.ts'
-import type { ShardOptions } from '../../bench/src/shards/shard-messages.ts'
 import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
 
 export const MATCHES = ['den', 'pit']
@@ -44,9 +43,9 @@ export async function expectUndisturbed(): Promise<void> {
   )
 }
 
-export async function restart(shard: Shard, options: ShardOptions = {}): Promise<void> {
+export async function restart(shard: Shard): Promise<void> {
   expect(await shard.drain()).toEqual({ code: 0, signal: null })
   await shards.settled(MATCHES)
-  await shards.add(shard.name, options)
+  await shards.add(shard.name)
   await shards.settled(MATCHES)
 }

@@ -5,10 +5,9 @@ import { expectUndisturbed, restart, SLOW, shards, shareMatches } from './arena-
 shareMatches()
 
 it(
-  'players play on while all shards restart one after another, with the same build and with a new one',
+  'players play on while all shards restart one after another',
   async () => {
-    for (const [at, shard] of shards.all.entries())
-      await restart(shard, at === 0 ? {} : { cluster: { standby: { build: 'new' } } })
+    for (const shard of shards.all) await restart(shard)
     await expectUndisturbed()
   },
   SLOW,

@@ -8,17 +8,6 @@ const gameOf = (more = {}) =>
   defineGame({ id: 'pond', input: {}, entities: { hero: { fields: { x: place, y: place } } }, ...more })
 const onJoin = (room, { seat }) => void room.spawn('hero', { owner: seat })
 
-it.each([1, 2, 3, 4, 6, 0, null, '5'])('`edition: %j` is refused, with the way to the upgrade steps', (edition) => {
-  expect(() => gameOf({ edition })).toThrow(
-    /^BAD_DEFINITION: pond\.edition is .*one behaviour.*"Upgrading from editions 1 to 4".*CHANGELOG\.md/s,
-  )
-})
-
-it('`edition: 5` changes nothing', () => {
-  const [named, plain] = [gameOf({ edition: 5 }), gameOf()].map(({ definition, ...game }) => JSON.stringify(game))
-  expect(named).toBe(plain)
-})
-
 it.each([
   [{ richest: null }, []],
   [{}, ['Ann']],

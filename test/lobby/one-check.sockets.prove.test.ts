@@ -161,24 +161,22 @@ it('a refused traveller keeps its character, and a ticket that the game has issu
   }
 })
 
-it("a ticket that a server of the last release has signed is checked, and a backend's is not", async () => {
+it("a backend's ticket replaces the hook, unless it has the claim `authenticate`", async () => {
   const tickets = { audience: 'club', keys: [{ id: 'k', secret: key }] }
   const options = { host: '127.0.0.1', port: 0, log() {}, tickets, authenticate, limits: { maxBusyShare: 1 } }
   const server = await serve(game, rules, options)
-  const hex = () => randomUUID().replaceAll('-', '')
-  const signed = (jti: string, header = {}) => {
-    const claims = { room: 'vault', jti, sub: 'bob', aud: 'club', exp: Date.now() / 1000 + 30 }
-    const parts = [{ alg: 'HS256', kid: 'k', ...header }, claims]
+  const signed = (more = {}) => {
+    const claims = { room: 'vault', jti: randomUUID(), sub: 'bob', aud: 'club', exp: Date.now() / 1000 + 30, ...more }
+    const parts = [{ alg: 'HS256', kid: 'k' }, claims]
     const text = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')
     return `${text}.${createHmac('sha256', key).update(text).digest('base64url')}`
   }
   const enter = async (ticket: string, auth = 'bob') => (await join(game, server.url, { link, ticket, auth })).leave()
   try {
-    await expect(enter(signed(hex()))).rejects.toMatchObject(REFUSED)
-    await enter(signed(hex()), 'ann')
-    await enter(signed(randomUUID()))
-    await enter(signed(hex(), { typ: 'JWT' }))
-    await enter(await makeTickets({ ...tickets, nowMs: Date.now }).issue({ room: 'vault', id: hex() }))
+    await expect(enter(signed({ authenticate: true }))).rejects.toMatchObject(REFUSED)
+    await enter(signed({ authenticate: true }), 'ann')
+    await enter(signed())
+    await enter(await makeTickets({ ...tickets, nowMs: Date.now }).issue({ room: 'vault' }))
   } finally {
     await server.close()
   }

@@ -26,7 +26,7 @@ async function play(design, stalled, server = {}) {
       },
       thing: {
         fields: { x: count, y: count, isOn: bool(), n: count, keys: list(count, 4), fuse: timer(9) },
-        index: placeIndex(4),
+        index: placeIndex(),
         max: 2,
       },
     },

@@ -131,7 +131,7 @@ describe('a position under other names', () => {
           if (fire) hero.hit = ctx.seenBy(hero).raycast(hero, 0)?.id ?? 0
         },
       },
-      tree: { fields, position, hitbox: circle(5), index: placeIndex(10) },
+      tree: { fields, position, hitbox: circle(5), index: placeIndex() },
       bird: { fields: { ...fields, seat: parentRef() }, position },
     },
   })

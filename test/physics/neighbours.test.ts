@@ -37,7 +37,7 @@ test('the place index agrees with a loop wherever a game can ask', { tags: ['lon
       ball: {
         fields: physics.fields,
         body: physics.body({ shape: { kind: 'circle', radius: 0.3 }, bounce: 0.9 }),
-        index: placeIndex(1.5),
+        index: placeIndex(),
         step(ball, { move }, ctx) {
           ball.vx += (40 * move.x - 4 * ball.x) * ctx.dt
           ball.vy += (40 * move.y - 4 * ball.y) * ctx.dt
@@ -54,7 +54,7 @@ test('the place index agrees with a loop wherever a game can ask', { tags: ['lon
         fields: { x: place, y: place, vx: place },
         motion: linear(['x', 'vx']),
         hitbox: circle(0.1),
-        index: placeIndex(1.5),
+        index: placeIndex(),
         step(spark, _input, ctx) {
           ctx.move(spark)
           compare('motion', ctx.world.spark, spark)

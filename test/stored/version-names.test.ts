@@ -6,12 +6,12 @@ import { buildNameWith, namesOfGames } from './version-names.ts'
 describe.each(releasesSince('0.8.0'))('a game keeps what %s has computed', (release) => {
   const { games, buildNames } = JSON.parse(readStored(release, 'version-names.json').toString())
 
-  it.each([{ edition: 5 }, {}])('its schema hash, with %j', (options) => {
+  it('its schema hash', () => {
     const expected = Object.entries<{ schemaHash: number }>(games).map(([name, { schemaHash }]) => [
       name,
       { schemaHash },
     ])
-    expect(namesOfGames(options)).toEqual(Object.fromEntries(expected))
+    expect(namesOfGames({})).toEqual(Object.fromEntries(expected))
   })
 
   it('its build name, as long as its source stays', async () => {

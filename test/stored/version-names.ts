@@ -26,7 +26,7 @@ const GAMES: Readonly<Record<string, () => object>> = {
   positions: () => ({
     entities: {
       bird: { fields: { left: place, top: place }, hitbox: circle(1, { x: 'left', y: 'top' }) },
-      crumb: { fields: { a: place, b: place }, index: tickmesh.placeIndex(4, { x: 'a', y: 'b' }) },
+      crumb: { fields: { a: place, b: place }, index: tickmesh.placeIndex({ x: 'a', y: 'b' }) },
       ghost: { fields: { u: place, v: place }, position: { x: 'u', y: 'v' } },
       giant: { fields: flat, hitbox: parts({ head: circle(1, { at: { y: 2 } }), body: circle(2) }) },
     },

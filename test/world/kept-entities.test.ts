@@ -80,7 +80,7 @@ describe.each(MODES)('in $mode, a kept entity', ({ development }) => {
     const earlier = await split()
     earlier.page.leave()
     await lab.run(400)
-    // A client without `countsOn` begins at 0 presses, and so gets the same ids.
+    // A player whose press counters begin at 0 again gets the same ids.
     const { game, ints } = present(lab.host.runner.roomNamed('main')).match.sim.world
     for (let column = 0; column <= game.inputWidth; column++) ints[game.seatBase + column * game.seatRows + 2] = 0
     const later = await split()

@@ -39,7 +39,7 @@ function pelletGame({ bite = eat, food = {}, entities = {}, ...options } = {}) {
           ctx.world.food.within(hero.x, hero.y, REACH, (food) => bite(hero, food, ctx))
         },
       },
-      food: { max: 1_000, index: placeIndex(REACH), ...food, fields: { x: place, y: place, ...food.fields } },
+      food: { max: 1_000, index: placeIndex(), ...food, fields: { x: place, y: place, ...food.fields } },
       ...entities,
     },
   })

@@ -17,7 +17,7 @@ function define(up?: 'y' | 'z') {
     events: { bang: { x: place, z: place } },
     entities: {
       hero: { fields },
-      coin: { fields, index: placeIndex(5) },
+      coin: { fields, index: placeIndex() },
       wall: { fields: { ...fields, length: int(0, 500) } },
     },
   })
@@ -109,8 +109,8 @@ it.each<[string, string, object]>([
   ['up is x', 'x', { fields }],
   ['no entity type has a field z', 'y', { fields: { x: place, y: place } }],
   ['hero.hitbox is 2D', 'y', { fields, hitbox: circle(1) }],
-  ['hero.index uses "y", which is the height', 'y', { fields, index: placeIndex(5, { y: 'y' }) }],
-  ['hero.index uses "z", which is the height', 'z', { fields, index: placeIndex(5, { y: 'z' }) }],
+  ['hero.index uses "y", which is the height', 'y', { fields, index: placeIndex({ y: 'y' }) }],
+  ['hero.index uses "z", which is the height', 'z', { fields, index: placeIndex({ y: 'z' }) }],
 ])('defineGame refuses: %s', (text, up, hero) => {
   expect(() => defineGame({ id: 'a', up: up as 'y', input: {}, entities: { hero: hero as never } })).toThrow(text)
 })

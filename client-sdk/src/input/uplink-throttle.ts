@@ -52,8 +52,7 @@ export class UplinkThrottle {
   update(serverTick: number, unheardTick: number): void {
     // A gap is less than half of the lateness that causes it, so it cannot keep itself up.
     const lateTicks = serverTick - unheardTick
-    // Older servers take a gap for a loss, unless the first one has `THROTTLED_TICKS`.
-    if (lateTicks > 2 * MAX_GAP_TICKS && this.gapTicks > 1) this.gapTicks = MAX_GAP_TICKS
+    if (lateTicks > 2 * MAX_GAP_TICKS) this.gapTicks = MAX_GAP_TICKS
     else this.gapTicks = lateTicks > 2 * THROTTLED_TICKS || serverTick < this.#untilTick ? THROTTLED_TICKS : 1
   }
 }

@@ -21,7 +21,6 @@ export class ChatSendQueue {
   /** How many of those were sent on this connection. */
   #sent = 0
   #lastNumber: number | undefined
-  #lobbyConfirms = false
   /** When all confirmed lines would have arrived, if one line arrived each `EVERY_MS`. */
   #busyUntilMs = Number.NEGATIVE_INFINITY
   #cancel = () => {}
@@ -44,28 +43,23 @@ export class ChatSendQueue {
     this.#flush()
   }
 
-  connected(lobbyConfirms: boolean): void {
-    this.#lobbyConfirms = lobbyConfirms
+  connected(): void {
     this.#sent = 0
     this.#flush()
   }
 
   /** The lobby has published or refused this line. */
-  confirmed(n: number | undefined): void {
+  confirmed(n: number): void {
     const index = this.#unconfirmed.findIndex((line) => line.n === n)
     if (index < 0 || index >= this.#sent) return
-    this.#forget(index)
+    this.#unconfirmed.splice(index, 1)
+    this.#sent--
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, this.#host.now()) + EVERY_MS
     this.#flush()
   }
 
   stop(): void {
     this.#cancel()
-  }
-
-  #forget(index: number): void {
-    this.#unconfirmed.splice(index, 1)
-    this.#sent--
-    this.#busyUntilMs = Math.max(this.#busyUntilMs, this.#host.now()) + EVERY_MS
   }
 
   /** The lines on their way may all arrive at once, as after a stall. So they count as if they arrived now. */
@@ -81,7 +75,6 @@ export class ChatSendQueue {
       }
       if (!this.#send(next)) return
       this.#sent++
-      if (!this.#lobbyConfirms) this.#forget(0)
     }
   }
 }

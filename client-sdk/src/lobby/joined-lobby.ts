@@ -362,7 +362,7 @@ export class JoinedLobby implements Lobby {
     question.reject(Object.assign(error, retryAfterMs && { retryAfterMs }))
   }
 
-  #welcomed({ you, resume = '', confirms = false }: Extract<LobbyServerMessage, { t: 'lobby-welcome' }>): void {
+  #welcomed({ you, resume = '' }: Extract<LobbyServerMessage, { t: 'lobby-welcome' }>): void {
     const isSame = you === this.you
     this.you = you
     this.#resume = resume
@@ -371,7 +371,7 @@ export class JoinedLobby implements Lobby {
     this.#attempt = 0
     for (const channel of this.#lines.keys()) this.#connection?.send({ t: 'listen', channel })
     this.#ping()
-    this.#chat.connected(confirms)
+    this.#chat.connected()
     for (const { ask } of [...this.#questions.values()]) ask()
     if (this.#leavesParty) this.leaveParty()
     this.#onConnection.call(true)

@@ -115,7 +115,6 @@ export function helloOf<S extends Shape>(
     game: id,
     schema: schemaHash >>> 0,
     ...CLIENT_CAPABILITIES,
-    patchesLists: true,
     ...(isMessageOnly(game) && { takesQuiet: true }),
     ...(game.watch && { takesWatch: true }),
     build,

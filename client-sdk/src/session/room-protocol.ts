@@ -299,12 +299,7 @@ export class RoomProtocol implements SessionRoom {
     this.#protect()
     this.#adviseOn(welcome)
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
-    for (const world of this.client.prediction.worlds) {
-      world.mixesKeys = welcome.mixesKeys
-      // Snapshots from before the move to a server that marks timers still have ends without a mark.
-      if (!welcome.marksTimers) world.instantEndsUntil = Number.POSITIVE_INFINITY
-      else world.instantEndsUntil &&= Math.min(world.instantEndsUntil, welcome.tick)
-    }
+    for (const world of this.client.prediction.worlds) world.mixesKeys = welcome.mixesKeys
   }
 
   /** The advisor comes with the code for WebRTC. If that does not load, the client stays on its WebSocket, and tries again on its next connection. */

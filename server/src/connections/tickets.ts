@@ -19,7 +19,6 @@
 import { createHmac, randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { assertPlain, checkOptions, copyPlain, isRoomId } from '@tickmesh/shared/internal'
-import type { JWTPayload } from 'jose'
 import { JOSEError, JWTExpired } from 'jose/errors'
 import { jwtVerify } from 'jose/jwt/verify'
 import { checkRoomId } from './check-room-id.ts'
@@ -193,7 +192,7 @@ async function verify(
     return secret
   }
   try {
-    const { payload, protectedHeader } = await jwtVerify(token, keyOf, {
+    const { payload } = await jwtVerify(token, keyOf, {
       algorithms: ['HS256'],
       audience,
       clockTolerance: TOLERANCE_S,
@@ -208,20 +207,12 @@ async function verify(
     if (seat !== undefined && !isSeat(seat)) throw invalid()
     if (expiresMs - nowMs > MAX_TICKET_MS + 2 * TOLERANCE_S * 1000) throw invalid()
     if (identity !== undefined) assertPlain(identity, 'the identity')
-    const needsCheck = (payload.authenticate ?? isOfFormerServer(protectedHeader, payload)) === true
+    const needsCheck = payload.authenticate === true
     return { id: jti, room, seat, identity, expiresMs, ...(needsCheck && { needsCheck }) }
   } catch (error) {
     if (!(error instanceof JWTExpired)) throw invalid()
     throw new NetError('TICKET_EXPIRED', 'this ticket has expired.', 'Get a new one, and join at once.')
   }
-}
-
-/**
- * The last release signs the tickets of its lobby, of travel and of `server.reserve` alike, without `authenticate`. So
- * none of them replaces the hook. Their form differs from that of `makeTickets`, and of the usual JWT libraries.
- */
-function isOfFormerServer({ typ }: { readonly typ?: string }, { jti = '', iat, iss }: JWTPayload): boolean {
-  return /^[0-9a-f]{32}$/.test(jti) && typ === undefined && iat === undefined && iss === undefined
 }
 
 function isSeat(value: unknown): value is number {

@@ -3,7 +3,6 @@ import type { CloseReason } from '@tickmesh/shared'
 import {
   type CompiledGame,
   type HelloMessage,
-  OLDEST_PROTOCOL_VERSION,
   PROTOCOL_VERSION,
   ROOM_OF_OTHER_VERSION,
 } from '@tickmesh/shared/internal'
@@ -21,11 +20,9 @@ export function mismatchOf(
   hello: Pick<HelloMessage, 'protocol' | 'game' | 'schema' | 'build'>,
   game: CompiledGame,
 ): CloseReason | undefined {
-  if (hello.protocol < OLDEST_PROTOCOL_VERSION || hello.protocol > PROTOCOL_VERSION) {
-    const message =
-      hello.protocol > PROTOCOL_VERSION
-        ? `the client uses protocol ${hello.protocol}, the server at most ${PROTOCOL_VERSION}. Update the server, or reload the page.`
-        : `the client uses protocol ${hello.protocol}, the server at least ${OLDEST_PROTOCOL_VERSION}. Reload the page.`
+  if (hello.protocol !== PROTOCOL_VERSION) {
+    const remedy = hello.protocol > PROTOCOL_VERSION ? 'Update the server, or reload the page.' : 'Reload the page.'
+    const message = `the client uses protocol ${hello.protocol}, the server ${PROTOCOL_VERSION}. ${remedy}`
     return { code: 'PROTOCOL_MISMATCH', message }
   }
   if (hello.game !== game.id) {

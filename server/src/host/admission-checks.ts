@@ -109,10 +109,7 @@ export class AdmissionChecks {
     if (!this.who.isNeeded) return NOTHING_TO_CHECK
     this.refuseIfBusy()
     const request = { auth: hello.auth, room: '', options: undefined, address, spectate: false }
-    // An older client shows the lobby's `auth` to a room only after the message `guest`, so it gets its own secret back.
-    const guest = this.options.authenticate && hello.auth !== undefined ? hello.guest : undefined
-    const checked = this.runIdentityCheck(hello, request, signal()).then((grant) => ({ guest, ...grant }))
-    return this.checks.follow(signal(), checked)
+    return this.checks.follow(signal(), this.runIdentityCheck(hello, request, signal()))
   }
 
   /** The turn comes first, so that a refusal costs no authentication. But a ticket may say that no turn is needed. */

@@ -276,7 +276,6 @@ export class Admission {
       resendsInputs: !isDirectBot,
       hasOtherPage: script !== undefined && this.options.handleRequest?.hasFile?.(script) === false,
       takesWatch: hello.takesWatch === true,
-      patchesLists: hello.patchesLists === true,
       beatMs: hello.takesQuiet === true && isMessageOnly(game) ? quietBeatMs(this.limits.idleMs) : undefined,
       lacksWebRtc: this.options.lacksWebRtc === true,
       batchTicks: 1,

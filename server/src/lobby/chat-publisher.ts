@@ -9,8 +9,8 @@ export interface SaidLine {
   readonly channel: string
   /** What the client has typed. */
   readonly text: string
-  /** The client's number for the line. Without one, it wants no confirmation. */
-  readonly n?: number
+  /** The client's number for the line. */
+  readonly n: number
 }
 
 interface Unconfirmed {
@@ -55,7 +55,6 @@ function isSettled(client: LobbyClient, waiting: Unconfirmed, lobby: LobbyApi): 
       lobby.say(line.channel, client.about.name, shown, keyOf(client, line))
     waiting.published = { lobby, isShared: lobby.watchSharing() }
   }
-  if (line.n === undefined) return true
   if (!waiting.published.isShared()) return false
   client.sendMessage({ t: 'said', n: line.n })
   return true
@@ -63,10 +62,10 @@ function isSettled(client: LobbyClient, waiting: Unconfirmed, lobby: LobbyApi): 
 
 function hasLine(lobby: LobbyApi | undefined, client: LobbyClient, line: SaidLine): boolean {
   const key = keyOf(client, line)
-  return key !== undefined && lobby?.lines(line.channel).some((other) => other.key === key) === true
+  return lobby?.lines(line.channel).some((other) => other.key === key) === true
 }
 
 /** A client's id follows from its secret, so no client can suppress the lines of another. */
-function keyOf(client: LobbyClient, { n }: SaidLine): string | undefined {
-  return n === undefined ? undefined : `${client.about.id}:${n}`
+function keyOf(client: LobbyClient, { n }: SaidLine): string {
+  return `${client.about.id}:${n}`
 }

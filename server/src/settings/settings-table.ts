@@ -400,12 +400,6 @@ const cluster = {
     'how many other shards keep a live replica of each match',
     { usual: 1 },
   ),
-  'cluster.standby.mode': shard(
-    'standby-mode',
-    choice('inputs', 'states'),
-    'has no effect: standbys always get states',
-  ),
-  'cluster.standby.build': shard('standby-build', text('VERSION'), 'has no effect'),
   'cluster.standby.journalDir': shard('journal-dir', folder, 'the same as --keep-matches --matches-dir'),
   'cluster.ingress': shard(
     'ingress',

@@ -59,10 +59,6 @@ export interface StandbyOptions {
    * The shards of one machine use their disk instead.
    */
   readonly holders?: 0 | 1 | 2
-  /** Has no effect: standbys always get states. */
-  readonly mode?: 'inputs' | 'states'
-  /** Has no effect. */
-  readonly build?: string
   /** The same as `keepMatches` with this `matchesDir`. Each shard needs a folder of its own. */
   readonly journalDir?: string
 }

@@ -1,10 +1,4 @@
-import {
-  CLIENT_CAPABILITIES,
-  decodeControl,
-  PROTOCOL_VERSION,
-  parseClientMessage,
-  SERVER_CAPABILITIES,
-} from '@tickmesh/shared/internal'
+import { CLIENT_CAPABILITIES, PROTOCOL_VERSION, parseClientMessage } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { whoIs } from '../../src/room/seats/replicated-player-sessions.ts'
 import { TestServer } from '../raw-client.ts'
@@ -40,14 +34,17 @@ describe('a hello without capabilities', () => {
   })
 })
 
-describe('the flags that the previous release reads', () => {
-  it('stay in a parsed hello, which a shard may proxy', () => {
-    const hello = { t: 'hello', protocol: PROTOCOL_VERSION, game: 'walkers', schema: 1, ...CLIENT_CAPABILITIES }
-    expect(parseClientMessage(hello)).toEqual({ ok: true, message: hello })
-  })
+it('the capabilities stay in a parsed hello, which a shard may proxy', () => {
+  const hello = { t: 'hello', protocol: PROTOCOL_VERSION, game: 'walkers', schema: 1, ...CLIENT_CAPABILITIES }
+  expect(parseClientMessage(hello)).toEqual({ ok: true, message: hello })
+})
 
-  it("are in a player's welcome", () => {
-    const [welcome = new Uint8Array()] = new TestServer(walkers, walkerRules).join().received
-    expect(decodeControl(welcome.subarray(1))).toMatchObject({ value: { ...SERVER_CAPABILITIES, physicsRevision: 4 } })
-  })
+it('a page of an earlier protocol is told to reload, and finds its seat afterwards', () => {
+  const server = new TestServer(walkers, walkerRules)
+  const before = server.join()
+  const resume = before.welcome?.resume
+  before.link.close({ code: 'CONNECTION_LOST', message: 'cut' })
+  const { closed } = server.join('main', {}, { protocol: PROTOCOL_VERSION - 1, resume })
+  expect(closed).toEqual({ code: 'PROTOCOL_MISMATCH', message: expect.stringContaining('Reload the page.') })
+  expect(server.join('main', {}, { resume }).welcome).toMatchObject({ resumed: true, seat: 1 })
 })

@@ -38,7 +38,7 @@ const entities = {
     max: MAX,
     fields: { ...place, vx: number },
     hitbox: circle(5),
-    index: placeIndex(20),
+    index: placeIndex(),
     motion: linear(['x', 'vx']),
   },
   cart: { max: MAX, fields: { x: float32(), y: float32(), turn: angle(10) }, hitbox: box(20, 4, { angle: 'turn' }) },

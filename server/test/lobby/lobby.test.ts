@@ -349,7 +349,7 @@ describe('a visitor', () => {
     const [ada, bo] = [await rig.visit({ name: 'Ada' }), await rig.visit()]
     bo.send({ t: 'listen', channel: 'all' })
     await rig.run(50)
-    for (let n = 0; n < 20; n++) ada.send({ t: 'say', channel: 'all', text: `line ${n}` })
+    for (let n = 0; n < 20; n++) ada.send({ t: 'say', channel: 'all', text: `line ${n}`, n })
     await rig.run(50)
     rig.lobby.said.unshift({ id: 'late', channel: 'all', from: 'Cy', text: 'before', atMs: -1 })
     await rig.run(500)

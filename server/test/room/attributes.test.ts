@@ -108,15 +108,13 @@ describe('attributes', () => {
     expect(replay.attributes).toEqual({ log: ['one'], table: { pile: [] }, round: 0 })
   })
 
-  it.each([
-    ['a patch of the list', true, { in: { table: { in: { pile: { set: { 3: 8 } } } } } }],
-    ['the whole list, if it cannot patch one', false, { in: { table: { set: { pile: [7, 7, 7, 8] } } } }],
-  ])('that change in place reach a player or spectator as %s', (_, patchesLists, patch) => {
+  it('that change in place reach a player or spectator as a patch of the list', () => {
+    const patch = { in: { table: { in: { pile: { set: { 3: 8 } } } } } }
     const server = new TestServer(cards, {}, { spectators: { max: 2, minDelayMs: 0, maxDelayMs: 5_000 } })
     const [player, watcher] = [server.connect(), server.connect()]
-    player.hello({ patchesLists })
+    player.hello({})
     server.run(100)
-    watcher.hello({ patchesLists, spectate: 200 })
+    watcher.hello({ spectate: 200 })
     const room = server.host.rooms.get('main') as Room<Cards>
     room.attributes.table.pile = [7, 7, 7, 7]
     server.play([player], 30)

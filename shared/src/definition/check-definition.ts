@@ -116,7 +116,6 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
       'Use a to z, 0 to 9 and "-", 40 characters at most, and no "-" at the start.',
     ])
   }
-  checkEdition(definition)
   if (build !== undefined && (typeof build !== 'string' || build === '' || build.length > MAX_BUILD_NAME))
     throw definitionError([`${id}.build is "${String(build)}".`, `Use a string of 1 to ${MAX_BUILD_NAME} characters.`])
   checkWhole(`${id}.tickRate`, tickRate, 1, 240)
@@ -141,14 +140,6 @@ function checkHead(definition: UntypedDefinition, tickRate: number, snapshotRate
       `Give 'own', 'near', 'all', or a function (entity, seat, world) => boolean.`,
     ])
   }
-}
-
-function checkEdition({ id, edition }: UntypedDefinition): void {
-  if (edition === undefined || edition === 5) return
-  throw definitionError([
-    `${id}.edition is ${typeof edition === 'string' ? `"${edition}"` : String(edition)}, but Tickmesh now has one behaviour, that of edition 5.`,
-    'Follow "Upgrading from editions 1 to 4" in node_modules/tickmesh/CHANGELOG.md, then delete this line.',
-  ])
 }
 
 function divisorsOf(rate: number): number[] {
@@ -334,20 +325,17 @@ function checkPart(place: string, entity: UntypedEntity, name: string, part: Par
 function checkIndex(place: string, { index, fields }: UntypedEntity, up: Up, resolve: AxisResolver): void {
   if (index === undefined) return
   if (typeof index?.on !== 'function')
-    throw definitionError([`${place}.index was not made by placeIndex().`, 'Write index: placeIndex(5).'])
-  if (!(typeof index.cell === 'number' && index.cell >= 1e-9 && index.cell <= 1e9)) {
     throw definitionError([
-      `${place}.index has cells of size ${String(index.cell)}.`,
-      'Give the usual radius of your queries, from 1e-9 to 1e9.',
+      `${place}.index was not made by placeIndex().`,
+      "Write index: placeIndex({ x: 'left', y: 'top' }).",
     ])
-  }
   const numbers = Object.keys(fields).filter((name) => ['int', 'fixed', 'float32'].includes(fields[name]?.kind ?? ''))
   for (const name of [index.x, index.on(up).y]) {
     if (numbers.includes(resolve(name))) continue
     if (name && resolve(name) === '') throw missingAxisError(place, 'index', name)
     throw definitionError([
       `${place}.index uses "${String(name)}", which is no int, fixed or float32 field of this type.`,
-      "Declare the field, or name others: placeIndex(5, { x: 'left', y: 'top' }).",
+      "Declare the field, or name others: placeIndex({ x: 'left', y: 'top' }).",
     ])
   }
 }

@@ -158,8 +158,6 @@ export interface GameDefinition<
 > {
   /** A short name that never changes: a to z, 0 to 9 and `-`. Client and server must have the same. */
   readonly id: string
-  /** Has no effect, so leave it out. Any other value than 5 throws BAD_DEFINITION. */
-  readonly edition?: number | undefined
   /**
    * Names this version of the steps, in at most 64 characters. A client can join only servers with the same name.
    * `tickmesh build` sets a name from the game's code, unless you do. It hashes this file with its imports, the

@@ -103,7 +103,7 @@ export type NetErrorCode =
    */
   | 'SCHEMA_MISMATCH'
   /**
-   * The Tickmesh versions of client and server are too far apart. Reload the page. Build client and server with the
+   * Client and server speak different protocol versions. Reload the page. Build client and server with the
    * same Tickmesh version.
    */
   | 'PROTOCOL_MISMATCH'

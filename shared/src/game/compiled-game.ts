@@ -102,7 +102,6 @@ export interface CompiledEntity {
 
 /** What `placeIndex` returns. */
 export interface PlaceIndex {
-  readonly cell: number
   /** The names of an entity's two position fields. */
   readonly x: string
   readonly y: string

@@ -20,7 +20,7 @@ export function revisionOf(game: { readonly physics?: unknown }): number {
   return game.physics ? PHYSICS_REVISION : WALK_REVISION
 }
 
-/** What the head of a journal and a welcome say of how a world's ticks are computed. */
+/** What the head of a journal says of how a world's ticks are computed. */
 export function revisionNote(world: { readonly physicsRevision: number; readonly mixesKeys?: boolean | undefined }) {
   const { physicsRevision, mixesKeys } = world
   return { physicsRevision, ...(mixesKeys === true && { mixesKeys }) }

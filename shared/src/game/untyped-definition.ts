@@ -37,7 +37,6 @@ export interface UntypedGrid extends CompiledGrid {
 
 export interface UntypedDefinition {
   readonly id: string
-  readonly edition?: number | undefined
   readonly build?: string | undefined
   readonly tickRate?: number
   readonly snapshotRate?: number

@@ -1,6 +1,6 @@
 /**
- * The recent ticks of a room or of its copy, in memory that follows the entities that exist. Released interfaces take and
- * return a `SnapshotRing`, so this is one, with other storage. Ask for a world again in each tick that needs it: see
+ * The recent ticks of a room or of its copy, in memory that follows the entities that exist. Many functions take a
+ * `SnapshotRing`, so this is one, with other storage. Ask for a world again in each tick that needs it: see
  * `HistoryWindow.find`.
  *
  * Readers unpack a tick, because codecs and queries need constant offsets. Ticks are not stored as deltas, because a
@@ -22,7 +22,6 @@ export class WorldHistory extends SnapshotRing {
   readonly held: SnapshotSource
   readonly #window: HistoryWindow
   #newest = -1
-  #keepsFound = false
 
   constructor(capacity: number, game: CompiledGame) {
     super(capacity, game)
@@ -33,12 +32,6 @@ export class WorldHistory extends SnapshotRing {
 
   override get newestTick(): number {
     return this.#newest
-  }
-
-  /** From now on, a world from `find` stays valid for as long as the history has its tick, as in a `SnapshotRing`. */
-  keepingFoundWorlds(): this {
-    this.#keepsFound = true
-    return this
   }
 
   override put(tick: number, ints: Int32Array): void {
@@ -71,8 +64,7 @@ export class WorldHistory extends SnapshotRing {
   }
 
   override find(tick: number): Int32Array | undefined {
-    const world = this.#window.find(tick)
-    return world && this.#keepsFound ? this.#window.worlds.add(tick, world.length, true) : world
+    return this.#window.find(tick)
   }
 
   override peek(tick: number): Int32Array | undefined {

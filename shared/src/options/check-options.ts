@@ -7,7 +7,7 @@
 import { UNKNOWN_OPTIONS } from './kept-unknown-options.ts'
 import { adviceForKey } from './key-code-hints.ts'
 import { type GameCode, lintHooks, timersInSteps } from './lint-hooks.ts'
-import { CLOSURE_TIMERS, HABITS, PAGE_HABITS, PLAYER_HABITS } from './other-framework-hints.ts'
+import { HABITS, PAGE_HABITS, PLAYER_HABITS } from './other-framework-hints.ts'
 import { type Call, unknownOptions } from './unknown-options.ts'
 import type { Advice } from './usage-warning.ts'
 
@@ -82,8 +82,7 @@ function warnOnce({ code, where, problem, remedy }: Advice): void {
 
 /** Makes the names of other frameworks warn on the objects of a class. They stay undefined, and can still be set. */
 export function nameHabits(prototype: object, of: 'the rules' | 'a client', owner: 'room' | 'player'): void {
-  const habits =
-    owner === 'player' ? PLAYER_HABITS : { ...HABITS, ...(of === 'a client' ? PAGE_HABITS : CLOSURE_TIMERS) }
+  const habits = owner === 'player' ? PLAYER_HABITS : { ...HABITS, ...(of === 'a client' && PAGE_HABITS) }
   for (const [name, remedy] of Object.entries(habits)) {
     if (name in prototype) continue
     const where = `${owner}.${name}`

@@ -39,14 +39,6 @@ export const HABITS: Readonly<Record<string, string>> = {
   disconnect: 'Use room.close in the rules, and room.leave in a client.',
 }
 
-/** For the `room` of the rules. */
-export const CLOSURE_TIMERS = {
-  after:
-    "A deploy or a crash would lose its function. Move that to rules.timers, and call room.schedule('itsName', ms, data), with seats or ids as data.",
-  every:
-    "A deploy or a crash would lose its function. Move that to rules.timers, and call room.scheduleEvery('itsName', ms, data) once: not again in onRestore.",
-}
-
 /** For the `room` of a client. */
 export const PAGE_HABITS = {
   broadcast: 'Only the rules can broadcast. Send them a message with room.send.',

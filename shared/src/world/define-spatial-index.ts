@@ -5,17 +5,16 @@ import type { PlaceIndex } from '../game/compiled-game.ts'
 
 /**
  * Makes `within` measure in other fields than those of the type's `position`. It is not needed for speed: every table
- * builds a spatial index when that pays, and chooses its own cell size instead of `cell`.
+ * builds a spatial index when that pays.
  *
- *     door: { fields: { x, y, exitX, exitY }, index: placeIndex(1, { x: 'exitX', y: 'exitY' }) }
+ *     door: { fields: { x, y, exitX, exitY }, index: placeIndex({ x: 'exitX', y: 'exitY' }) }
  */
-export function placeIndex(cell: number, fields: { readonly x?: string; readonly y?: string } = {}): PlaceIndex {
+export function placeIndex(fields: { readonly x?: string; readonly y?: string } = {}): PlaceIndex {
   checkOptions('placeIndex', fields)
   const { x = 'x', y = 'y' } = fields
   return Object.freeze<PlaceIndex>({
-    cell,
     x,
     y,
-    on: (up, resolve = (axis) => axis) => placeIndex(cell, { x: resolve(x), y: resolve(fields.y ?? groundAxisOf(up)) }),
+    on: (up, resolve = (axis) => axis) => placeIndex({ x: resolve(x), y: resolve(fields.y ?? groundAxisOf(up)) }),
   })
 }

@@ -19,7 +19,7 @@ describe('the position of a type', () => {
     ['the option', { fields: { ...renamed, x: place, z: place }, position }, 'left top -'],
     ['nothing with false', { fields: { x: place, y: place }, position: false }, '- - -'],
     ['the names of a hitbox', { fields: renamed, hitbox: circle(1, position) }, 'left top -'],
-    ['the names of an index', { fields: renamed, index: placeIndex(1, position) }, 'left top -'],
+    ['the names of an index', { fields: renamed, index: placeIndex(position) }, 'left top -'],
     ['x and y before those', { fields: { ...renamed, x: place, y: place }, hitbox: circle(1, position) }, 'x y -'],
   ])('is %s', (_, hero, names) => {
     expect(namesOf(typeOf(hero).position)).toBe(names)
@@ -27,7 +27,7 @@ describe('the position of a type', () => {
 
   it('places a hitbox and an index, and leaves a shared hitbox as it is', () => {
     const hitbox = circle(1)
-    expect(typeOf({ fields: renamed, position, hitbox, index: placeIndex(1) })).toMatchObject({
+    expect(typeOf({ fields: renamed, position, hitbox, index: placeIndex() })).toMatchObject({
       hitbox: { ...position, radius: 1 },
       placeIndex: position,
     })
@@ -36,7 +36,7 @@ describe('the position of a type', () => {
 
   it('has its ground in x and z with up: y', () => {
     const axes = { x: 'a', y: 'b', z: 'c' }
-    const hero = { fields: { a: place, b: place, c: place }, position: axes, index: placeIndex(1) }
+    const hero = { fields: { a: place, b: place, c: place }, position: axes, index: placeIndex() }
     expect(typeOf({ ...hero, hitbox: parts({ head: sphere(1) }) }, { up: 'y' })).toMatchObject({
       hitbox: axes,
       placeIndex: { x: 'a', y: 'c' },
@@ -58,7 +58,7 @@ describe('the position of a type', () => {
     [{ position: { x: 'aim' } }, /position.x is "aim", which is no int, fixed or float32/],
     [{ position: { x: 'left', y: 'left' } }, /"left" for two axes/],
     [{ position, hitbox: sphere(1) }, /hitbox needs the axis z/],
-    [{ position: false, index: placeIndex(1) }, /index needs the axis x/],
+    [{ position: false, index: placeIndex() }, /index needs the axis x/],
     [{ position, body: {} }, /has a body/],
   ])('is refused: %j', (more, message) => {
     expect(() => gameOf({ fields: { ...renamed, aim: angle(8) }, ...more })).toThrow(message)

@@ -89,15 +89,6 @@ it('keeps a found world for a snapshot interval, however many others are read', 
   expect(held).toEqual(worldOf(0, [2, 3]))
 })
 
-it('for programs of earlier releases, a found world lasts as long as its tick', () => {
-  const history = new WorldHistory(30, game).keepingFoundWorlds()
-  const found = Array.from({ length: 70 }, (_, tick) => {
-    history.put(tick, worldOf(tick, [2, 3]))
-    return history.find(tick)
-  })
-  for (let tick = 40; tick < 70; tick++) expect(found[tick]).toEqual(worldOf(tick, [2, 3]))
-})
-
 it('a record ring reuses its memory while lengths vary, and leaves that of a burst behind', () => {
   const ring = new RecordRing(50)
   const random = new SeededRandom(1)

@@ -193,7 +193,7 @@ test.each([fixed(-500, 500, 1 / 256), fixed(-500, 500, 0.1), int(-500, 500), flo
       id: 'boxes',
       input: {},
       entities: {
-        direct: { fields, index: placeIndex(8), motion: (box, _held, dt) => void moveBox(box, dt, walls, options) },
+        direct: { fields, index: placeIndex(), motion: (box, _held, dt) => void moveBox(box, dt, walls, options) },
         copied: {
           fields,
           motion(box, _held, dt) {

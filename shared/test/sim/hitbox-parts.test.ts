@@ -147,7 +147,7 @@ describe('a hitbox with parts', () => {
     const units = fc.array(unit, { minLength: 30, maxLength: 30 })
     let hits = 0
     const property = fc.property(fc.constantFrom<Hitbox>(person, tank, floating), units, near, (hitbox, all, y) => {
-      const [plain, indexed] = [scene(hitbox, all), scene(hitbox, all, { index: placeIndex(8) })]
+      const [plain, indexed] = [scene(hitbox, all), scene(hitbox, all, { index: placeIndex() })]
       const hit = plain.shoot(y)
       if (hit === undefined) return
       hits++

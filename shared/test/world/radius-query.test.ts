@@ -133,7 +133,7 @@ describe('within', () => {
       }
       const expected = run(byLoop)
       expect(run(byTable)).toEqual(expected)
-      expect(run(byTable, { index: placeIndex(2) })).toEqual(expected)
+      expect(run(byTable, { index: placeIndex() })).toEqual(expected)
     })
     await fc.assert(property, SEARCH)
   })
@@ -150,7 +150,7 @@ describe('within', () => {
     const asks = fc.constantFrom(byHitboxes, byRays)
     const property = fc.property(hitboxes, planes, asks, starts, scripts, (hitbox, plane, ask, start, script) => {
       const run = (scans: boolean) => {
-        const world = worldOf({ x: place, y: place }, { hitbox, ...(plane && { index: placeIndex(2, plane) }) })
+        const world = worldOf({ x: place, y: place }, { hitbox, ...(plane && { index: placeIndex(plane) }) })
         if (scans) world.table(1).spatialIndex = () => undefined
         return play(world, ask(world), start, script)
       }
@@ -250,14 +250,12 @@ describe('placeIndex', () => {
   const fields = { x: place, y: place }
 
   it('is no part of the schema', () => {
-    expect(worldOf(fields, { index: placeIndex(5) }).game.schemaHash).toBe(worldOf(fields, {}).game.schemaHash)
+    expect(worldOf(fields, { index: placeIndex() }).game.schemaHash).toBe(worldOf(fields, {}).game.schemaHash)
   })
 
   it.each([
-    [placeIndex(0), /dots\.entities\.dot\.index has cells of size 0/],
-    [placeIndex(Number.NaN), /cells of size NaN/],
-    [placeIndex(5, { y: 'top' }), /uses "top", which is no int, fixed or float32 field/],
-    [placeIndex(5, { x: 'turn' }), /uses "turn"/],
+    [placeIndex({ y: 'top' }), /uses "top", which is no int, fixed or float32 field/],
+    [placeIndex({ x: 'turn' }), /uses "turn"/],
     [5 as unknown as PlaceIndex, /was not made by placeIndex/],
   ])('refuses a wrong definition (%#)', (index, message) => {
     expect(() => worldOf(fields, { index })).toThrow(message)

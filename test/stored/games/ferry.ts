@@ -96,7 +96,7 @@ export function ferryWith(options: object, hasBug: boolean, isPredicted: boolean
       flag: {
         max: 1,
         fields: { column: place, line: place, mast: parentRef() },
-        index: placeIndex(4, { x: 'column', y: 'line' }),
+        index: placeIndex({ x: 'column', y: 'line' }),
       },
     },
   })

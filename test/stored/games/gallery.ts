@@ -60,7 +60,7 @@ export function programWith(options: object, hasBug: boolean) {
           if (++bird.age > 50) ctx.despawn(bird)
         },
       },
-      crumb: { max: 8, fields: { column: place, line: place }, index: placeIndex(4, { x: 'column', y: 'line' }) },
+      crumb: { max: 8, fields: { column: place, line: place }, index: placeIndex({ x: 'column', y: 'line' }) },
     },
   })
   const rules = defineRules(game, {

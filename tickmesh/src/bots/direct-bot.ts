@@ -68,7 +68,6 @@ export class DirectBot<S extends Shape> {
       build,
       room,
       create: true,
-      patchesLists: true,
       options: this.hands.options,
     })
   }

@@ -29,8 +29,6 @@ export interface ShardRole {
   readonly trial?: Trial | undefined
   /** Set under `tickmesh cluster` without `--database`. The game then saves in this file, and calls no effects. */
   readonly scratchDatabase?: string | undefined
-  /** True with `sharing`. Only the previous release reads this. */
-  readonly hasPipe: boolean
   /** Set if players come through the supervisor's port. `clusterPort` may be 0. */
   readonly sharing?: { readonly clusterPort: number; readonly shards: number } | undefined
   /** The supervisor has replaced TICKMESH_CLUSTER_KEY by a key of its own. This was the value; null if there was none. */

@@ -1,6 +1,6 @@
 /**
- * Joins the metrics of several processes into one text for Prometheus. Each series gets the label `shard`. Shards of
- * 0.8.0 send text, which `@prometheus-io/client` cannot read.
+ * Joins the metrics of several processes into one text for Prometheus. Each series gets the label `shard`. Shards
+ * send text, which `@prometheus-io/client` cannot read.
  */
 export function mergedMetrics(texts: Iterable<readonly [shard: string, text: string]>): string {
   /** Prometheus wants the series of a metric together, behind one HELP and one TYPE. */

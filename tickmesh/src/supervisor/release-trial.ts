@@ -82,7 +82,7 @@ export class ReleaseTrial {
 function failedRoomsOf(shards: readonly ShardProcess[]): string | undefined {
   const tallies = shards.flatMap(({ pulse }) => pulse?.release ?? [])
   const sum = (name: 'failedRooms' | 'healthyRooms' | 'failedStarts' | 'failedJoins') =>
-    tallies.reduce((total, tally) => total + (tally[name] ?? 0), 0)
+    tallies.reduce((total, tally) => total + tally[name], 0)
   return releaseFailureOf({
     failedRooms: sum('failedRooms'),
     healthyRooms: sum('healthyRooms'),

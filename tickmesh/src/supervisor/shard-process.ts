@@ -82,13 +82,11 @@ export class ShardProcess {
     this.number = number
     this.name = `shard-${number}`
     this.build = build
-    const hasPipe = sharing !== undefined
     const operatorKey = process.env.TICKMESH_CLUSTER_KEY ?? null
     const role: ShardRole = {
       number,
       build: foldersOf(build),
       usesAuthority,
-      hasPipe,
       trial,
       sharing,
       scratchDatabase,
@@ -101,7 +99,7 @@ export class ShardProcess {
       env: { ...process.env, ...variables, [SUPERVISED]: JSON.stringify(role) },
       // The shard gets its own process group, so that Ctrl-C only reaches the supervisor.
       detached: process.platform !== 'win32',
-      stdio: ['ignore', output, output, 'ipc', hasPipe ? 'pipe' : 'ignore'],
+      stdio: ['ignore', output, output, 'ipc', sharing === undefined ? 'ignore' : 'pipe'],
     })
     this.#child = child
     const pipe = child.stdio?.[PIPE_FD]

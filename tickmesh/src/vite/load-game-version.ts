@@ -32,7 +32,7 @@ export async function loadVersion(source: string, scratch: string): Promise<Game
   try {
     return gameModule(await import(pathToFileURL(join(server, BUILT_GAME)).href), source)
   } catch (error) {
-    throw source !== '.' && namesFormerEdition(error) ? cannotCompare(source) : failure(source, error, scratch)
+    throw failure(source, error, scratch)
   }
 }
 
@@ -56,17 +56,6 @@ export async function buildServer(root: string, outDir: string, source: string, 
   } catch (error) {
     throw failure(source, error, root)
   }
-}
-
-function namesFormerEdition(error: unknown): boolean {
-  return error instanceof Error && /\.edition is [1-4]\b/.test(error.message)
-}
-
-/** The error of `defineGame` asks for an edit, but a revision or a build cannot be edited. */
-function cannotCompare(source: string): ProjectError {
-  return new ProjectError(
-    `The game of "${source}" names an edition before 5, which this Tickmesh cannot run. To compare its fields, copy its sources to a folder, delete \`edition\` there, and name that folder. The changelog lists what else changes.`,
-  )
 }
 
 function failure(source: string, error: unknown, root: string): ProjectError {

@@ -79,13 +79,6 @@ it('finds no change in the same code, and says that `upgrade: false` ends matche
   expect((await diff('dist')).text).toMatch(/Release: running matches end.*\n.*remove `upgrade: false`/)
 })
 
-it('says what to do about an old version that `defineGame` refuses for its `edition`', async () => {
-  const old = new SampleProject()
-  onTestFinished(() => old.remove())
-  old.change('src/game.ts', "  id: 'sample',\n", "  id: 'sample',\n  edition: 4,\n")
-  expect(await diff(old.folder)).toEqual({ code: 1, text: expect.stringContaining('delete `edition` there') })
-})
-
 it('says what the old version may be if it finds none', async () => {
   expect(await diff('nowhere')).toEqual({
     code: 1,

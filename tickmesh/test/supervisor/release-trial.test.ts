@@ -17,7 +17,14 @@ function playedFleet({ fails = () => false, crashing, newVersion = 'v1', players
       silentMs: 0,
       get pulse() {
         const failedRooms = rooms.filter((room) => fails(room, build)).length
-        const tally = { failedRooms, healthyRooms: rooms.length - failedRooms, failedStarts: 0, hasStarted: false }
+        const tally = {
+          failedRooms,
+          healthyRooms: rooms.length - failedRooms,
+          failedStarts: 0,
+          hasStarted: false,
+          failedJoins: 0,
+          hasAdmitted: false,
+        }
         const release = { ...tally, saveFormat: '0', ...(build === NEW && newReport) }
         const version = build === NEW ? newVersion : 'v1'
         return { knownMembers: 9, players: rooms.length * players, version, release }

@@ -91,7 +91,7 @@ export const FEATURES: Readonly<Record<string, Pieces>> = {
       'timers: { watch: ({ players }, seat) => players.get(seat)?.watch(players.get(3 - seat), { msAgo: 500, forMs: 2_000 }) },',
   },
   within: {
-    dot: 'index: t.placeIndex(600),',
+    dot: 'index: t.placeIndex(),',
     step: 'ctx.world.dot.within(dot.x, dot.y, 300, (other) => { if (other === dot) dot.y = dot.x / 2 });',
   },
 }

@@ -15,8 +15,7 @@ type CommitEnvelope = PeerEnvelope & { readonly body: Extract<StandbyMessage, { 
 
 /** No msgpack value begins with this byte. */
 export const COMMIT = 0xc1
-/** Only the previous release reads `takesRests`. It keeps a room awake for a standby without it. */
-const FLAG = { held: 1, counts: 2, takesRests: 4 }
+const FLAG = { held: 1, counts: 2 }
 const SHARD_ID_LENGTH = 16
 const MAX_VARINT_BYTES = 5
 const MAX_HEAD_BYTES = 2 + 4 * 8 + 4 * MAX_VARINT_BYTES
@@ -36,7 +35,7 @@ export function packCommit({ from, to, body }: CommitEnvelope): Uint8Array {
   let size = MAX_HEAD_BYTES + ids.length
   if (body.t === 'records') for (const record of body.records) size += MAX_VARINT_BYTES + record.length
   const bytes = Buffer.allocUnsafe(size)
-  const kind = body.t === 'held' ? FLAG.held | FLAG.takesRests : 0
+  const kind = body.t === 'held' ? FLAG.held : 0
   writer.start(bytes).u8(COMMIT)
   writer.u8(kind | (body.counts ? FLAG.counts : 0))
   writer.varint(ids.length)

@@ -82,9 +82,9 @@ const BODY = kindsOf('t', {
   /**
    * To a coordinator: create this room, or say which shard runs it. All requests with an id below `settled` are
    * finished, so the coordinator can forget its answers to them.
-   * Only shards of the players' `version` may run a new room. The previous release may send only `schema` instead.
+   * Only shards of the players' `version` may run a new room.
    */
-  make: { request: COUNT, settled: COUNT, id: ROOM_ID, attributes: ATTRIBUTES, schema: VERSION, version: VERSION },
+  make: { request: COUNT, settled: COUNT, id: ROOM_ID, attributes: ATTRIBUTES, version: VERSION },
   found: { request: COUNT, answer: ANSWER },
   /**
    * From a coordinator: run this room. All `open` messages with an `epoch.k` below `settled` are finished, so the

@@ -5,7 +5,7 @@
  */
 
 import { setBounded } from '../../core/bounded-map.ts'
-import { runsVersion, versionIn } from '../../core/game-versions.ts'
+import { runsVersion } from '../../core/game-versions.ts'
 import type { Member, RoomEpoch } from '../../core/membership.ts'
 import type { ShardId } from '../../core/shard-id.ts'
 import { STRAINED_LOAD } from '../../tick/reported-load.ts'
@@ -38,7 +38,7 @@ interface Waiter {
 
 /** A room that is getting an owner. */
 interface PendingAssignment {
-  readonly room: Pick<CreateMessage, 'id' | 'attributes' | 'schema' | 'version'>
+  readonly room: Pick<CreateMessage, 'id' | 'attributes' | 'version'>
   /** The shards with a copy, if the room has lost its owner. Undefined for a new room. */
   readonly standbys: readonly StandbyCandidate[] | undefined
   /** Shards that were asked to run the room. */
@@ -193,10 +193,10 @@ export class OwnerAssignment {
     const { room, tried } = pending
     if (tried.has(self)) return false
     tried.add(self)
-    if (callbacks.load() >= 1 || !runsVersion(self, versionIn(room), versionOf)) return false
+    if (callbacks.load() >= 1 || !runsVersion(self, room.version, versionOf)) return false
     pending.owner = self
     pending.epoch = this.nextEpoch()
-    if (!this.#owner.openNewRoom(room.id, pending.epoch, room.attributes, versionIn(room))) return false
+    if (!this.#owner.openNewRoom(room.id, pending.epoch, room.attributes, room.version)) return false
     this.#complete(pending, nowMs)
     return true
   }
@@ -205,7 +205,7 @@ export class OwnerAssignment {
   #othersFor({ room }: PendingAssignment): Member[] {
     const { shardId: self, versionOf } = this.#context
     return this.#rooms.installed.membership.members.filter(
-      (member) => member.life !== self && runsVersion(member.life, versionIn(room), versionOf),
+      (member) => member.life !== self && runsVersion(member.life, room.version, versionOf),
     )
   }
 
@@ -263,12 +263,11 @@ export class OwnerAssignment {
 
   #sendAssignment(pending: PendingAssignment, nowMs: number): void {
     const { room, epoch, owner, standbys, isWanted } = pending
-    const { id, attributes } = room
+    const { id, attributes, version } = room
     // The owner can forget its answers to all assignments before the oldest unanswered one.
     const [settled = this.#epochs + 1] = this.#unanswered.keys()
     backOff(pending, MAX_RETRY_MS, nowMs)
     const takeOver = standbys !== undefined
-    const version = versionIn(room)
     const wanted = { ...(version !== undefined && { version }), ...(isWanted && { isWanted }) }
     this.#context.send(owner, { t: 'open', settled, id, epoch, attributes, takeOver, ...wanted }, nowMs)
   }

@@ -143,7 +143,7 @@ export class RoomCopies {
     const before = arriving.pieces.have
     const have = this.#incoming.add(arriving, bytes, offset, nowMs)
     this.#context.counts.bytesReceived += have - before
-    this.#context.send(from, { t: 'got', room, epoch, line, bytes: have, build: '', finishesEnds: true })
+    this.#context.send(from, { t: 'got', room, epoch, line, bytes: have })
     if (have === arriving.size) this.#open(room, arriving, nowMs)
   }
 

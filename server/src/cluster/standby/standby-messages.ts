@@ -14,7 +14,7 @@ import {
   type Validator,
   where,
 } from '@tickmesh/shared/internal'
-import { bytes, EPOCH, ROOM_ID, text, whole } from '../../core/message-field-validators.ts'
+import { bytes, EPOCH, ROOM_ID, whole } from '../../core/message-field-validators.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 
 export type StandbyMessage = Validated<typeof MESSAGE>
@@ -35,8 +35,6 @@ export const MAX_RECORD_BYTES = 2 * 1024 * 1024
 const isCount = (value: unknown): value is number => isWhole(value, 0, Number.MAX_SAFE_INTEGER - 1)
 const COUNT = is(isCount)
 const TICK = whole(1, 0x7fff_ffff)
-/** Only 0.8.0 reads this. Its owners send states to a standby whose build differs from theirs, and theirs is never empty. */
-const BUILD = optional(text(128))
 /** Anything but `true` counts as false. */
 const MARK: Validator<boolean> = (value) => value === true
 const SIZES = is(
@@ -51,9 +49,9 @@ const MESSAGE = kindsOf('t', {
    * Owner to standby: a piece of a keyframe, which starts at `offset`. A keyframe is a full snapshot of the room. `sizes`
    * has the lengths of its three parts, and then that of the level if there is one.
    */
-  hold: { ...OF_STREAM, build: BUILD, tick: COUNT, sizes: SIZES, offset: COUNT, bytes: bytes(CHUNK_BYTES) },
-  /** Standby to owner: how many bytes of the keyframe have arrived. Only the previous release reads `finishesEnds`. */
-  got: { ...OF_STREAM, bytes: COUNT, build: BUILD, finishesEnds: optional(MARK) },
+  hold: { ...OF_STREAM, tick: COUNT, sizes: SIZES, offset: COUNT, bytes: bytes(CHUNK_BYTES) },
+  /** Standby to owner: how many bytes of the keyframe have arrived. */
+  got: { ...OF_STREAM, bytes: COUNT },
   /**
    * Owner to standby: consecutive ticks, starting with tick `from`.
    * - `records`: two items for each tick, the `journal` and the `session` of its `TickRecord`. If it is empty, the

@@ -307,7 +307,7 @@ export class StandbySender implements StandbyState {
       const offset = window.take(all.length)
       const bytes = all.subarray(offset, window.sent)
       counts.bytesSent += bytes.length
-      this.#send({ t: 'hold', ...this.#room, line: this.line, build: '', tick, sizes, offset, bytes })
+      this.#send({ t: 'hold', ...this.#room, line: this.line, tick, sizes, offset, bytes })
     }
   }
 

@@ -125,7 +125,7 @@ function applyView(state: KnownState, { patch, isWhole }: ViewChange): void {
   state.view = afterPatch(isWhole ? {} : state.view, patch) as PlainObject | undefined
 }
 
-export function applyChange({ room, players }: KnownState, change: BroadcastChange): void {
+function applyChange({ room, players }: KnownState, change: BroadcastChange): void {
   if (change.room !== undefined) applyPatch(room, copyPlain(change.room) as AttributePatch)
   for (const [seat, patch] of change.players) {
     if (patch === null) players.delete(seat)

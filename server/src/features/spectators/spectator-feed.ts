@@ -401,7 +401,7 @@ export class SpectatorFeed {
       ...whole,
       ...notices,
     ])
-    spectator.begin(log, state, next, first)
+    spectator.begin(log, next, first)
     snapshots.lastSentTick = before
     player.seated = true
     // A full snapshot has no events. A packet that builds on the spectator's snapshot has all events since then.

@@ -3,11 +3,10 @@ import type { CloseReason } from '@tickmesh/shared'
 import { readInputHead } from '@tickmesh/shared/internal'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import { acknowledgeByPing } from '../../room/connection/snapshot-ack-tracker.ts'
-import { packWithWholeLists } from '../../room/players/attribute-changes.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Participant } from '../../room/seats/connection-handler-api.ts'
 import type { Replication } from '../../room/snapshots/replication.ts'
-import { applyChange, type Broadcast, type DelayedBroadcastLog, type KnownState } from './delayed-broadcast-log.ts'
+import type { DelayedBroadcastLog } from './delayed-broadcast-log.ts'
 
 /** What a spectator has who comes back over a new connection, perhaps from another shard. */
 export interface SpectatedRoom {
@@ -41,8 +40,6 @@ export class Spectator implements Participant {
   watched: SpectatedRoom | undefined
   /** Sequence number of the next entry of the log that this spectator has to get. */
   private nextEntry = 0
-  /** Only for a client that cannot patch lists: the attributes that it has. */
-  private known: KnownState | undefined
   private readonly feed: FeedParts
 
   constructor(feed: FeedParts, player: ServerPlayer, delayTicks: number, roomId: string) {
@@ -56,11 +53,10 @@ export class Spectator implements Participant {
     return !this.player.connection.isOpen
   }
 
-  /** Call this after the welcome, which shows `state`: the room before the entry `next`. `said` is the first message to send. */
-  begin(log: DelayedBroadcastLog, state: KnownState, next: number, said: number): void {
+  /** Call this after the welcome, which shows the room before the entry `next`. `said` is the first message to send. */
+  begin(log: DelayedBroadcastLog, next: number, said: number): void {
     for (const bytes of log.messagesBefore(next, said)) this.player.connection.send(bytes)
     this.nextEntry = next
-    if (this.player.connection.client.patchesLists !== true) this.known = state
   }
 
   /** Sends what the room has sent up to the tick `seen`. */
@@ -68,16 +64,7 @@ export class Spectator implements Participant {
     const { connection } = this.player
     if (this.nextEntry < log.first) return connection.end(MISSED)
     for (let entry = log.at(this.nextEntry, seen); entry !== undefined; entry = log.at(++this.nextEntry, seen))
-      this.send(entry)
-  }
-
-  private send({ bytes, change, tick }: Broadcast): void {
-    const { connection } = this.player
-    if (this.known === undefined || change === undefined) return connection.send(bytes)
-    applyChange(this.known, change)
-    const { room, players } = this.known
-    const attributesOf = (seat: number) => (seat === 0 ? room : players.get(seat)?.attributes)
-    for (const whole of packWithWholeLists(change, tick, attributesOf)) connection.send(whole)
+      connection.send(entry.bytes)
   }
 
   welcomeReceived(): void {}

@@ -10,10 +10,10 @@ export interface ReleaseTally {
   readonly failedStarts: number
   /** Whether a person has joined a room that this release has created. Those two hooks then work in general. */
   readonly hasStarted: boolean
-  /** How many different people an error of the game has kept out. Shards of 0.8.0 report neither this nor the next. */
-  readonly failedJoins?: number
+  /** How many different people an error of the game has kept out. */
+  readonly failedJoins: number
   /** Whether a person has joined any room. */
-  readonly hasAdmitted?: boolean
+  readonly hasAdmitted: boolean
 }
 
 /** What has failed: a running match, the start of a room, or a person's join. */
@@ -28,13 +28,13 @@ const MAX_FAILED = 100_000
 
 /** Why the release counts as failing, in words. Undefined if it does not. */
 export function releaseFailureOf(tally: ReleaseTally): string | undefined {
-  const { failedRooms, healthyRooms, failedStarts, hasStarted, failedJoins = 0, hasAdmitted } = tally
+  const { failedRooms, healthyRooms, failedStarts, hasStarted, failedJoins, hasAdmitted } = tally
   if (failedRooms >= MIN_FAILED_ROOMS && failedRooms >= healthyRooms)
     return `${failedRooms} of ${failedRooms + healthyRooms} rooms have kept failing since the deploy`
   // Matches that have migrated here do not count against this, because they began under the former release.
   if (failedStarts >= MIN_FAILED_ROOMS && !hasStarted)
     return `onCreate or onJoin has thrown in ${failedStarts} rooms since the deploy, and no new match has begun`
-  if (failedJoins >= MIN_FAILED_JOINS && hasAdmitted !== true)
+  if (failedJoins >= MIN_FAILED_JOINS && !hasAdmitted)
     return `errors have kept ${failedJoins} players from joining since the deploy, and no player has got in`
   return undefined
 }

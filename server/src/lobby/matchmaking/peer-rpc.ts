@@ -237,9 +237,9 @@ export function busy(problem: string, waitMs: number): Answer {
 }
 
 function replyOf(id: number, answer: Answer): RpcReply {
-  if (answer.ok) return { k: 'reply', id, body: answer.body, forgets: true }
+  if (answer.ok) return { k: 'reply', id, body: answer.body }
   const { ok: _ok, message: body, ...refusal } = answer
-  return { k: 'reply', id, body, ...refusal, forgets: true }
+  return { k: 'reply', id, body, ...refusal }
 }
 
 function answerOf({ code, body, hasMadeRoom, retryAfterMs }: RpcReply): Answer {

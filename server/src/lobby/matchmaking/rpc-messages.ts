@@ -29,8 +29,6 @@ const MESSAGE = kindsOf('k', {
     /** With an error: see `Answer`. */
     hasMadeRoom: optional(flag),
     retryAfterMs: optional(COUNT),
-    /** Only the previous release reads this. Without it, it limits the rate of its requests. */
-    forgets: optional(flag),
   },
 })
 

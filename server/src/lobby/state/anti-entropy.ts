@@ -269,7 +269,7 @@ export class AntiEntropy {
     const root = this.#state.isSettled ? this.#state.root : ''
     const loading = this.#state.isMerging || this.#assembly.isBusy(this.#nowMs)
     const digest = { view: idOf(membership), asks, maps: this.#entries.digest(), held: this.#knownOperations(), root }
-    this.#host.send(to, { type: 'digest', ...digest, toAll: true, ...(loading && { loading }) }, 'stream')
+    this.#host.send(to, { type: 'digest', ...digest, ...(loading && { loading }) }, 'stream')
   }
 
   /**

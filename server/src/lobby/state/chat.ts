@@ -80,7 +80,7 @@ export class ChatLines {
   }
 }
 
-/** Leaves out `key`, which a shard of the last release does not pass on. */
+/** All shards must hash the same text, or they would keep repairing each other. */
 export function lineText({ id, channel, from, text, stamp }: StampedLine): string {
   return canonical(['line', channel, id, stamp.wallMs, stamp.count, from, text])
 }

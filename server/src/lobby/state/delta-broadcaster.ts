@@ -74,6 +74,6 @@ export class DeltaBroadcaster {
     peer.pushedCounter = operations.at(-1)?.dot.counter ?? peer.pushedCounter
     if (chunk !== undefined) peer.pushed = afterChunk(peer.pushed, chunk)
     const maps = chunk === undefined ? [] : [chunk]
-    this.#host.send(peer.shardId, { type: 'delta', maps, operations, goal: 'push', toAll: true }, 'stream')
+    this.#host.send(peer.shardId, { type: 'delta', maps, operations, goal: 'push' }, 'stream')
   }
 }

@@ -33,8 +33,6 @@ export type KnownDigest = Validated<typeof KNOWN_DIGEST>
 export const MAX_WAITING = 64
 
 const ROOT = text(16)
-/** Says that the sender pushes its own changes to all members. Only the previous release reads this. */
-const TO_ALL = optional(flag)
 const MAP_ENTRIES = listOf(record<MapEntry>({ key: KEY, sequence: COUNT, value: VALUE }), MAX_ITEMS)
 const MAP_CHUNK = where(
   record<MapChunk>({
@@ -87,7 +85,6 @@ const MESSAGE = kindsOf('type', {
     root: ROOT,
     /** True while the sender receives a `whole` copy, and so needs no other. */
     loading: optional(flag),
-    toAll: TO_ALL,
   },
   delta: {
     maps: listOf(MAP_CHUNK, MAX_ITEMS),
@@ -99,7 +96,6 @@ const MESSAGE = kindsOf('type', {
      * - `end`: a digest, as acknowledgement
      */
     goal: oneOf('push', 'more', 'end'),
-    toAll: TO_ALL,
   },
   /** One part of a copy of all settings, bans, parties and chat lines. The parts are sent in order. */
   whole: {

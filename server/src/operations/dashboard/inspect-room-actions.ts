@@ -23,12 +23,11 @@ export const ROOM_VIEW_ACTIONS: Actions = {
   'room.level': {
     needs: 'read',
     at: 'room',
-    async run({ inParts }, context) {
+    async run(_, context) {
       const work = levelOutlines(context.room.match.sim.world)
       for (;;) {
         const step = await betweenTicks(context, () => work.next())
-        // The page of a 0.8.0 shard takes only a list.
-        if (step.done === true) return inParts === true ? step.value : step.value.walls
+        if (step.done === true) return step.value
       }
     },
   },

@@ -85,8 +85,7 @@ export function overviewOf(answers: readonly ShardAnswer<Figures>[], outbox?: Ou
       'Effects are stuck in the outbox. See the tab Effects.',
     errors > 0 && `The log has ${errors === 1 ? 'an error' : `${errors} errors`} in the last minute.`,
   ].filter((doubt) => doubt !== false)
-  // Shards of 0.8.0 report no notices.
-  const notices = distinct(all.flatMap(({ notices = [] }) => notices))
+  const notices = distinct(all.flatMap(({ notices }) => notices))
   const hasDatabase = all.some((one) => one.hasDatabase)
   return {
     verdict: faults.length > 0 ? ('bad' as const) : doubts.length > 0 ? ('warn' as const) : ('fine' as const),

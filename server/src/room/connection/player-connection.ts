@@ -46,8 +46,6 @@ interface ClientState {
   hasReserve?: boolean
   /** The client can show the screen of another player. */
   takesWatch?: boolean
-  /** The client can apply an attribute patch inside an array. */
-  patchesLists?: boolean
   /** Set on a quiet connection, which has short forms. Without standbys, it has one heartbeat in this many ms. */
   beatMs?: number | undefined
   /** The client was last told that its room has standbys. It then expects a heartbeat every second. */

@@ -1,6 +1,6 @@
 /**
  * The operators' notices in a room: one to all rooms, and one to this room. Clients get both as one text, and again when
- * the shorter one ends. It travels as a warning with `ms`, so clients that do not know it show it briefly.
+ * the shorter one ends. It travels as a warning with `ms`.
  */
 
 import { optional } from '@tickmesh/shared/internal'
@@ -18,7 +18,7 @@ export interface RunningNotice {
   readonly ms: number
 }
 
-/** The times are in cluster time. 0.8.0 has only the first two fields, for either notice. */
+/** The times are in cluster time. Matches that 0.8.0 or earlier stored have only the first two fields. */
 export const ANNOUNCEMENT = table<{ message: string; untilMs: number; toAll?: string; toAllUntilMs?: number }>({
   kind: 'announcement',
   lasts: 'session',

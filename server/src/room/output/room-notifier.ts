@@ -3,7 +3,7 @@
  * about the server.
  */
 
-import { SERVER_CAPABILITIES, type WelcomeMessage } from '@tickmesh/shared/internal'
+import type { WelcomeMessage } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Match } from '../match/match.ts'
@@ -99,7 +99,6 @@ export class RoomNotifier {
       resume,
       ...(guest !== undefined && { guest }),
       ...(connection.link.ordered && { holdsInputs: true }),
-      ...SERVER_CAPABILITIES,
       ...(maxInputWaitMs > 0 && { maxInputWaitMs }),
       ...(view && { sendsView: true }),
       ...(beatMs !== undefined && { beatMs }),

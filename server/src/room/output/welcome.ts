@@ -1,7 +1,6 @@
 /** Builds the welcome, the first message that a client gets from its room. */
-import { type PlainObject, revisionNote, type WelcomeMessage, type World } from '@tickmesh/shared/internal'
+import type { PlainObject, WelcomeMessage, World } from '@tickmesh/shared/internal'
 import { creationOptions } from '../api/creation-options.ts'
-import { offersInputs } from '../connection/remote-input-sender.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 
@@ -43,9 +42,7 @@ export function welcomeOf(
     ...(restartMs === undefined ? {} : { restartMs }),
     ...(seat === 0 ? {} : { ahead }),
     ...(created === undefined ? {} : { created }),
-    // Only the previous release reads this.
-    ...(seat !== 0 && offersInputs(world.game) && { sendsHeld: true }),
     ...(world.timerReads && { marksTimers: true }),
-    ...revisionNote(world),
+    ...(world.mixesKeys && { mixesKeys: true }),
   }
 }

@@ -102,11 +102,8 @@ export class AttributeBroadcast {
     const { changes } = this
     const { seated, known, connection } = player
     if (!seated || connection.welcome === 'missing' || !connection.isOpen || known.changes >= changes.end) return
-    for (const packed of changes.since(known.changes, this.match.tick)) {
-      if (connection.client.beatMs !== undefined) connection.send(packed.shortened())
-      else if (connection.client.patchesLists === true) connection.send(packed.bytes)
-      else for (const bytes of packed.withWholeLists()) connection.send(bytes)
-    }
+    for (const packed of changes.since(known.changes, this.match.tick))
+      connection.send(connection.client.beatMs === undefined ? packed.bytes : packed.shortened())
     known.changes = changes.end
   }
 

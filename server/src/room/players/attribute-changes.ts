@@ -3,7 +3,7 @@
  * client can be anywhere in this list, because it gets the changes before the next message to it.
  */
 import { NetError } from '@tickmesh/shared'
-import { type AttributePatch, diffAttributes, packShortAttributes, withWholeLists } from '@tickmesh/shared/internal'
+import { type AttributePatch, diffAttributes, packShortAttributes } from '@tickmesh/shared/internal'
 import { packToClient } from '../connection/player-connection.ts'
 import type { KnownPlayer } from './player-list.ts'
 
@@ -30,8 +30,6 @@ interface Change {
 export interface PackedChange {
   readonly bytes: Uint8Array
   readonly change: BroadcastChange
-  /** Returns the messages for a client that cannot patch lists. */
-  withWholeLists(): readonly Uint8Array[]
   /** Returns the message for a quiet connection, in the short form if it has one. */
   shortened(): Uint8Array
 }
@@ -100,16 +98,9 @@ function packChanges(changes: readonly Change[], tick: number): readonly PackedC
     return mergeChanges(changes).flatMap((merged) => {
       const change = describe(merged)
       if (change === undefined) return []
-      const attributesOf = (seat: number) => merged.find((one) => one.seat === seat)?.after?.attributes
-      let whole: readonly Uint8Array[] | undefined
       let short: Uint8Array | undefined
       const bytes = packToClient({ t: 'attr', tick, ...change })
-      return {
-        bytes,
-        change,
-        withWholeLists: () => (whole ??= packWithWholeLists(change, tick, attributesOf)),
-        shortened: () => (short ??= packShort(change, merged) ?? bytes),
-      }
+      return { bytes, change, shortened: () => (short ??= packShort(change, merged) ?? bytes) }
     })
   } catch (error) {
     // Many players with thousands of values each do not fit into one message.
@@ -123,31 +114,6 @@ function packShort({ room, players, ids, connected }: BroadcastChange, changes: 
   if (ids !== undefined || connected !== undefined) return undefined
   const before = (seat: number) => changes.find((one) => one.seat === seat)?.before?.attributes
   return packShortAttributes(room === undefined ? players : [[0, room], ...players], before)
-}
-
-/** Packs a change for a client that cannot patch lists. `attributesOf` returns those after the change; the room has seat 0. */
-export function packWithWholeLists(
-  { room, players, ...rest }: BroadcastChange,
-  tick: number,
-  attributesOf: (seat: number) => Readonly<Record<string, unknown>> | undefined,
-): readonly Uint8Array[] {
-  const whole = (seat: number, patch: AttributePatch) => withWholeLists(patch, attributesOf(seat) ?? {})
-  const pack = (change: BroadcastChange) => packToClient({ t: 'attr', tick, ...change })
-  const ofRoom = room && { room: whole(0, room) }
-  const patches = players.map(([seat, patch]): SeatPatch => [seat, patch && whole(seat, patch)])
-  try {
-    return [pack({ ...ofRoom, players: patches, ...rest })]
-  } catch (error) {
-    if (!isTooLarge(error)) throw error
-    const grown = patches.filter(([, patch], at) => patch !== players[at]?.[1])
-    const others = patches.filter((one) => !grown.includes(one))
-    const parts = [
-      { ...ofRoom, players: [] },
-      ...grown.map((one) => ({ players: [one] })),
-      { players: others, ...rest },
-    ]
-    return parts.map(pack)
-  }
 }
 
 function isTooLarge(error: unknown): boolean {

@@ -111,7 +111,7 @@ it('a match moves on to a version with an added field, and waits for its players
 })
 
 it('a resting match moves on with its seats and its timer', { tags: ['long'] }, () => {
-  const { rig, old, players, owners, drain } = playing(version('new', {}, { upgrade: true }), OLD, { takesRests: true })
+  const { rig, old, players, owners, drain } = playing(version('new', {}, { upgrade: true }), OLD)
   for (let n = 0; n < 180; n++)
     old.server.play(
       players.filter((player) => player.of('rest').length === 0),

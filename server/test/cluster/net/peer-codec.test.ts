@@ -1,4 +1,3 @@
-import { encodeControl } from '@tickmesh/shared/internal'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packEnvelope, unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
@@ -45,11 +44,6 @@ describe('commits between shards', () => {
         expect({ ...got, body: parseStandbyMessage(got?.body) }).toEqual(envelope(A, B, body))
       }),
     )
-  })
-
-  it('are also read as msgpack, in which the previous release sends its first ones', () => {
-    const bytes = encodeControl([A, B, 'standby', { ...HELD, takesRests: true, takesBinary: true }])
-    expect(parseStandbyMessage(unpack(bytes)?.body)).toEqual(HELD)
   })
 
   it('are refused if they are cut short, and never throw if they are damaged', async () => {

@@ -19,9 +19,9 @@ function bytes(length: number): Uint8Array {
 }
 
 const MESSAGES: readonly StandbyMessage[] = [
-  { t: 'hold', ...of, build: 'b', tick: 9, sizes: [1, CHUNK_BYTES, 5], offset: 6, bytes: bytes(CHUNK_BYTES) },
-  { t: 'hold', ...of, build: '', tick: 0, sizes: [0, 0, 0], offset: 0, bytes: bytes(0) },
-  { t: 'got', ...of, bytes: 500, build: 'b' },
+  { t: 'hold', ...of, tick: 9, sizes: [1, CHUNK_BYTES, 5], offset: 6, bytes: bytes(CHUNK_BYTES) },
+  { t: 'hold', ...of, tick: 0, sizes: [0, 0, 0], offset: 0, bytes: bytes(0) },
+  { t: 'got', ...of, bytes: 500 },
   { t: 'records', ...of, from: 10, records: [bytes(40), bytes(0), bytes(3), bytes(2)], counts: true },
   { t: 'records', ...of, from: 10, records: [bytes(MAX_RECORD_BYTES), bytes(0)], counts: true },
   { t: 'records', ...of, from: 10, records: Array.from({ length: 2 * BATCH_RECORDS }, () => bytes(1)), counts: true },
@@ -75,7 +75,6 @@ describe('standby messages', () => {
       { ...hold, sizes: [2 ** 26, 1, 0] },
       { ...hold, sizes: [1, 2] },
       { ...hold, bytes: bytes(0) },
-      { ...hold, build: 'x'.repeat(129) },
       { ...records, records: [bytes(1)] },
       { ...records, records: [bytes(1), 'x'] },
       { ...records, records: Array.from({ length: 2 * BATCH_RECORDS + 2 }, () => bytes(0)) },

@@ -27,7 +27,7 @@ function standbyOf(keyframeBytes: number) {
   const standby = new StandbySender(context, { room: 'r', epoch: EPOCH }, log, 'bb', true, 0)
   const none = new Uint8Array(0)
   standby.sendKeyframe({ tick: 4, about: none, journal: new Uint8Array(keyframeBytes), session: none }, 0)
-  const got = (bytes: number) => standby.acknowledged({ t: 'got', ...OF_STREAM, bytes, build: 'b' }, 10)
+  const got = (bytes: number) => standby.acknowledged({ t: 'got', ...OF_STREAM, bytes }, 10)
   /** What was sent since the last call: the offsets of chunks, and the numbers of ticks. */
   const news = () =>
     sent.splice(0).map((message) => {

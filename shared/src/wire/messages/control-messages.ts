@@ -2,11 +2,10 @@
 
 import type { NetErrorCode } from '../../errors/error.ts'
 import type { AttributePatch } from './attribute-patch.ts'
-import type { ClientCapability } from './capabilities.ts'
 import type { PlainObject } from './plain-data.ts'
 import type { EpochTriple } from './room-epoch.ts'
 
-export interface HelloMessage extends Readonly<Partial<Record<ClientCapability, boolean>>> {
+export interface HelloMessage {
   readonly t: 'hello'
   readonly protocol: number
   /** The game's id. `schema` is the hash of its definition. The server compares both with its own. */
@@ -74,7 +73,8 @@ export interface HelloMessage extends Readonly<Partial<Record<ClientCapability, 
   readonly created?: PlainObject
   /** True if the client's game is `watchable`, which the schema hash does not cover. */
   readonly takesWatch?: boolean
-  /** True if the client can apply an attribute patch inside an array. Otherwise it gets each changed array whole. */
+  /** See capabilities.ts for these two. A shard that proxies the hello passes them on. */
+  readonly takesLifetimes?: boolean
   readonly patchesLists?: boolean
   /** Asks for a quiet connection. Only a game without entities and inputs gets one. */
   readonly takesQuiet?: boolean
@@ -213,11 +213,9 @@ export interface WelcomeMessage {
   readonly created?: PlainObject
   /** True if the client's inputs may hold on this link, so that it can leave out unchanged ones. */
   readonly holdsInputs?: boolean
-  /** The revision of the physics that the room uses. Only the previous release reads it. */
-  readonly physicsRevision?: number
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean
-  /** In a game with timers: `ranOut` marks the ends that it reports. The previous release leaves this out. */
+  /** True in a game with timers. Only clients of 0.9.0 read it. */
   readonly marksTimers?: boolean
   /** A VIEW message with the client's whole view follows. */
   readonly sendsView?: boolean

@@ -92,8 +92,8 @@ export type LobbyClientMessage =
       /** As in `create`. */
       readonly hurries?: true
     }
-  /** With a number `n`, the line is confirmed by `said` or `unsaid`, and shown once, however often it is sent. */
-  | { readonly t: 'say'; readonly channel: string; readonly text: string; readonly n?: number }
+  /** By its number `n`, the line is confirmed by `said` or `unsaid`, and shown once, however often it is sent. */
+  | { readonly t: 'say'; readonly channel: string; readonly text: string; readonly n: number }
   /** Subscribes to a chat channel. The newest messages are sent at once. */
   | { readonly t: 'listen'; readonly channel: string }
   | { readonly t: 'party'; readonly q: number; readonly act: 'create' | 'join' | 'leave'; readonly code?: string }
@@ -183,7 +183,7 @@ export interface QueueProgress {
 
 export type LobbyServerMessage =
   | ({ readonly t: 'queued'; readonly q: number } & QueueProgress)
-  /** `resume` is a secret: see `LobbyHello`. `confirms`: this lobby confirms chat lines. */
+  /** `resume` is a secret: see `LobbyHello`. Only clients of 0.9.0 read `confirms`. */
   | { readonly t: 'lobby-welcome'; readonly you: string; readonly resume?: string; readonly confirms?: boolean }
   /**
    * Changes of the room list: `put` has new and changed rooms, and `gone` the ids of removed ones. If `all` is true,
@@ -212,7 +212,7 @@ export type LobbyServerMessage =
   | { readonly t: 'guest'; readonly secret: string }
   | { readonly t: 'said'; readonly n: number }
   /** The server has refused this line of the client. */
-  | { readonly t: 'unsaid'; readonly channel: string; readonly text: string; readonly n?: number }
+  | { readonly t: 'unsaid'; readonly channel: string; readonly text: string; readonly n: number }
   | { readonly t: 'lines'; readonly channel: string; readonly lines: readonly LobbyLine[] }
   | {
       readonly t: 'present'
@@ -343,9 +343,8 @@ export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessa
     case 'say':
       if (!isText(value.text, MAX_LOBBY_TEXT) || value.text.trim() === '')
         return refuse(`say.text must have 1 to ${MAX_LOBBY_TEXT} characters, and not only spaces`)
-      if (value.n !== undefined && !isWhole(value.n, 0, 0xffff_ffff))
-        return refuse('say.n must be a whole number from 0 to 4294967295')
-      return accept({ t, channel: String(channel), text: value.text, ...given({ n: value.n }) })
+      if (!isWhole(value.n, 0, 0xffff_ffff)) return refuse('say.n must be a whole number from 0 to 4294967295')
+      return accept({ t, channel: String(channel), text: value.text, n: value.n })
     case 'listen':
       return accept({ t, channel: String(channel) })
     case 'party':

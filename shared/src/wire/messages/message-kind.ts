@@ -15,7 +15,7 @@ export const TAGGED_SNAPSHOT = 4
 export const PROVISIONAL_SNAPSHOT = 5
 /** From server to client, only in a game with a level: a piece of the room's level. */
 export const LEVEL_PIECE = 7
-/** From server to client, only if its hello said `takesPieces`: a piece of a large snapshot. */
+/** From server to client: a piece of a large snapshot. */
 export const SNAPSHOT_FRAGMENT = 8
 /** Only while the client is idle: the link works. From the server, a second byte asks for a ping. */
 export const BEAT = 9
@@ -36,8 +36,3 @@ export const SHORT_ATTR = 16
 
 /** Raise this with every change that an older client or server would misread. The handshake compares it. */
 export const PROTOCOL_VERSION = 4
-/**
- * The oldest protocol that a server still speaks: at least the one before its own, so that open pages outlast an update
- * of Tickmesh. No protocol before 4 was released.
- */
-export const OLDEST_PROTOCOL_VERSION = 4

@@ -10,7 +10,6 @@ import { isErrorCode } from '../../link/close-codes.ts'
 import { hasOwn } from '../../platform/has-own.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
 import { isAttributePatch } from './attribute-patch.ts'
-import { CLIENT_CAPABILITIES, type ClientCapability } from './capabilities.ts'
 import type {
   ByeMessage,
   ClientMessage,
@@ -139,7 +138,6 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
   const flag: Demand = [optional(isBoolean), 'a boolean']
   const object: Demand = [optional(isPlainObject), 'a plain object']
   const textOf = (max: number): Demand => [optional(text(max)), `a string of up to ${max} characters`]
-  const capabilities = Object.fromEntries(Object.keys(CLIENT_CAPABILITIES).map((name) => [name, flag]))
   return {
     protocol: [whole(0, 0xffff), 'a whole number from 0 to 65535'],
     game: [isGameId, '1 to 40 of a-z, 0-9 and "-", and not begin with "-"'],
@@ -165,7 +163,7 @@ function demandsOfHello(): Readonly<Record<Exclude<keyof HelloMessage, 't'>, Dem
     probes: flag,
     overflow: flag,
     switches: flag,
-    ...(capabilities as Record<ClientCapability, Demand>),
+    takesLifetimes: flag,
     takesWatch: flag,
     patchesLists: flag,
     takesQuiet: flag,
@@ -268,7 +266,6 @@ const WELCOME: Checks<WelcomeMessage> = {
   standby: optional(isUrls),
   created: optional(isPlainObject),
   holdsInputs: optional(isBoolean),
-  physicsRevision: optional(isCount),
   mixesKeys: optional(isBoolean),
   marksTimers: optional(isBoolean),
   sendsView: optional(isBoolean),

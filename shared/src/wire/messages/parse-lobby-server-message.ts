@@ -22,12 +22,7 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
   switch (value.t) {
     case 'lobby-welcome':
       if (!isText(value.you)) return bad('you')
-      return good({
-        t: value.t,
-        you: value.you,
-        ...(isText(value.resume) && { resume: value.resume }),
-        ...(value.confirms === true && { confirms: true }),
-      })
+      return good({ t: value.t, you: value.you, ...(isText(value.resume) && { resume: value.resume }) })
     case 'rooms': {
       const { t, all, put, gone, rooms, players } = value
       if (!isList(put, isRoom) || !isList(gone, isText)) return bad(t)
@@ -45,7 +40,7 @@ export function parseLobbyServerMessage(value: unknown): Parsed<LobbyServerMessa
       return isNumber(value.n) ? good({ t: value.t, n: value.n }) : bad(value.t)
     case 'unsaid': {
       const { t, channel, text, n } = value
-      return isText(channel) && isText(text) ? good({ t, channel, text, ...(isNumber(n) && { n }) }) : bad(t)
+      return isText(channel) && isText(text) && isNumber(n) ? good({ t, channel, text, n }) : bad(t)
     }
     case 'present': {
       const { t, all, put, gone } = value

@@ -25,7 +25,7 @@ const MISTAKES = /^(1[01]\d\d|2(305|339|345|349|353|367|448|540|55[12459]|561|58
 const SYNTAX = /^1[01]\d\d$/
 const NO_INPUTS = /^TS1800[23]:/
 /** Other modules may be aliases, which only the bundler knows. */
-const MISSING_ENTRY = /^Cannot find module '(tickmesh\/|prom-client)/
+const MISSING_ENTRY = /^Cannot find module 'tickmesh\//
 const INDEXED_MAP = /because type '(Readonly)?Map<.*Did you mean to call/
 /** Without annotations, the checker cannot know the kind of an element, what an object or a list will get, or which text a variable has. */
 const UNTYPED = [
@@ -42,7 +42,6 @@ const PACKAGE_REMEDY =
   'Install the types that the package needs, such as @types/node, or update TypeScript. `"skipLibCheck": true` in tsconfig.json skips all declaration files.'
 const REMEDIES = [
   [CYCLE, `If the cycle goes through \`typeof game\`: ${CYCLE_CURE} Otherwise, write out one type of the cycle.`],
-  [/'inheritFromXml'/, 'Remove `inheritFromXml`. Tile objects always inherit from their tiles, as in Tiled.'],
   [
     /because it is a read-only property/,
     'Change attributes in the rules, and a character with its `change`. Otherwise, change a copy.',

@@ -7,7 +7,6 @@ import type { Bots } from '../../bots/define-bots.ts'
 import { withStandInEffects } from '../stand-in-effects.ts'
 import { findIdleBlockers } from './find-room-idle-blockers.ts'
 import { findServerVariable, findUnsentState } from './find-state-outside-world.ts'
-import { adviseOnClosureTimers } from './lint-closure-timers.ts'
 import { adviseOnDefinition, USES_DATE } from './lint-definition.ts'
 import { adviseOnSavedTicks } from './lint-saved-ticks.ts'
 import { type Problem, ProblemCollector } from './problem.ts'
@@ -91,7 +90,6 @@ export async function checkWithCopies(
   adviseOnDefinition(game, rules, problemCollector)
   adviseOnPositions(game, rules, problemCollector)
   adviseOnSavedTicks(game, rules, options.source, problemCollector)
-  adviseOnClosureTimers(rules, options.source)
   let where = 'rules'
   try {
     // The match gets wrapped hooks, so its server cannot read their code.

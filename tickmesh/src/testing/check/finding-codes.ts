@@ -96,9 +96,8 @@ export type FindingCode =
   /** The entities of a type only become more, so `spawn` will throw at its `max`. */
   | 'TOO_MANY_ENTITIES'
   /**
-   * An option or hook is misspelt, or is [a Colyseus name](docs/guide/from-colyseus.md), or the rules call
-   * `room.after` or `room.every`. A server refuses to start with such a name in its options, its rules, `defineGame`
-   * or a field. Other names only get a warning.
+   * An option or hook is misspelt, or is [a Colyseus name](docs/guide/from-colyseus.md). A server refuses to
+   * start with such a name in its options, its rules, `defineGame` or a field. Other names only get a warning.
    */
   | 'UNKNOWN_OPTION'
   /** A hook, step or motion calls `setInterval` or `setTimeout`. */

@@ -136,8 +136,7 @@ describe('a stored room', () => {
       const room = next.host.runner.restoreRoom('main', { epoch: [1, 2, 1], created: {}, standby: line() }, replica)
       expect([replica.replayed > 60, replica.diverged]).toEqual([true, undefined])
       expect(unpackHead(room.backup.keyframe().about).physicsRevision).toBe(5)
-      room.lifecycle.goOn()
-      expect(next.join().welcome.physicsRevision).toBe(5)
+      expect(room.match.sim.world.physicsRevision).toBe(5)
     },
   )
 
@@ -150,5 +149,7 @@ describe('a stored room', () => {
 
 it('a game without bodies has revision 4 whatever its fields are called', () => {
   const game = defineGame({ id: 'plain', input: {}, entities: {} })
-  expect(new TestServer(game, {}).join().welcome).toHaveProperty('physicsRevision', 4)
+  const server = new TestServer(game, {})
+  server.join()
+  expect(server.host.runner.rooms.get('main')?.match.sim.world.physicsRevision).toBe(4)
 })
