@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { hasLastRelease } from '../../test/cluster/last-release/release-sources.ts'
+import { hasLastRelease } from '../../test/differential/release-sources.ts'
 import { run } from '../src/scale/scale.ts'
 import { FIGURE_NAMES, type ScaleRun } from '../src/scale/scale-result.ts'
 

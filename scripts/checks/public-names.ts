@@ -9,7 +9,7 @@ import { exportedNames, type Names } from './exported-names.ts'
 import { knownOptions, TABLE, tableText } from './known-options.ts'
 import { overviewProblems, UNMENTIONED, unmentionedNames } from './names-in-docs.ts'
 
-const LIST = 'public-names.txt'
+const LIST = 'scripts/checks/public-names.txt'
 const HEADING = `# The names that programs may rely on, by entry. A line has one export, and after the colon its members.
 # \`npm run check\` compares this list with the sources. \`npm run names\` adds new names.
 # Names marked @internal are not listed. All others must be mentioned in the docs. Those with a "?" are older than this rule. Add no "?".

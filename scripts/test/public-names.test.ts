@@ -12,7 +12,7 @@ const manifest = (name: string, sources: Record<string, string>) =>
   })
 
 const FILES = {
-  'public-names.txt': '',
+  'scripts/checks/public-names.txt': '',
   'docs/guide/index.md':
     'Prose does not count: kick. `room.send()`, `Room.open`, `leave`\n```\nCode: full, no room\n```',
   'docs/recipes/index.md': '',
@@ -48,7 +48,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }))
 
 it('the list has the values, types and public members of each public entry', { tags: ['long'] }, () => {
-  expect(read('public-names.txt').trim().split('\n').slice(4)).toEqual([
+  expect(read('scripts/checks/public-names.txt').trim().split('\n').slice(4)).toEqual([
     '[tickmesh]',
     'type Code: full, no room',
     'type Room: send',
@@ -74,10 +74,10 @@ it.each([
   'the check fails and the list stays as it is if it must say "%s"',
   { tags: ['long'] },
   (message, file, from, to) => {
-    const list = read('public-names.txt')
+    const list = read('scripts/checks/public-names.txt')
     change(file, from, to)
     expect(addPublicNames(root)).toContainEqual(expect.stringContaining(message))
-    expect(read('public-names.txt')).toBe(list)
+    expect(read('scripts/checks/public-names.txt')).toBe(list)
     expect(publicNameProblems(root)).toContainEqual(expect.stringContaining(message))
   },
 )
@@ -103,16 +103,16 @@ it('a new member needs a mention or a mark, and neither `npm run names` nor a li
   const refusal = [expect.stringMatching(/^tickmesh: the type Room.kick is public, but no page mentions it.*@internal/)]
   change('tickmesh/room.ts', 'send', 'kick() {};\n/** @internal */\nmute() {}; send')
   expect(addPublicNames(root)).toEqual(refusal)
-  change('public-names.txt', 'send', 'kick, send')
+  change('scripts/checks/public-names.txt', 'send', 'kick, send')
   expect(publicNameProblems(root)).toEqual(refusal)
 })
 
 it('a name that is older than that rule keeps its "?" until a page mentions it', { tags: ['long'] }, () => {
   change('tickmesh/room.ts', 'send', 'kick() {}; send')
-  change('public-names.txt', 'send', 'kick?, send')
+  change('scripts/checks/public-names.txt', 'send', 'kick?, send')
   expect(addPublicNames(root)).toEqual([])
-  expect(read('public-names.txt')).toContain('type Room: kick?, send')
+  expect(read('scripts/checks/public-names.txt')).toContain('type Room: kick?, send')
   change('docs/guide/index.md', 'kick', '`room.kick`')
   expect(addPublicNames(root)).toEqual([])
-  expect(read('public-names.txt')).toContain('type Room: kick, send')
+  expect(read('scripts/checks/public-names.txt')).toContain('type Room: kick, send')
 })

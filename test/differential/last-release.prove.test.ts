@@ -1,25 +1,22 @@
 /** The differential test. CONTRIBUTING.md says how it works, and what to do if it fails. */
 import { describe, expect, it } from 'vitest'
-import { rounds, searchSeed, searchSeeds } from '../../scripts/rigs/rounds.ts'
-import { hasLastRelease } from '../cluster/last-release/peers.ts'
+import { searchRounds, searchSeed, searchSeeds } from '../../scripts/rigs/rounds.ts'
 import { CORRECTIONS } from './corrections.ts'
 import { describeFailure, judge } from './judge.ts'
-import { describeMatch, generatedMatch, releasedMatch } from './matches.ts'
+import { describeMatch, generatedMatch, releasedMatch, SEEDS } from './matches.ts'
+import { hasLastRelease } from './release-sources.ts'
 import { startSides } from './sides.ts'
 
-/**
- * Seeds of generated games, and names of starters and recipes. `npm run prove` plays all.
- * The matches do not rotate: CI can afford only a few, and random ones would lack most traits.
- */
-const IN_CI = [16, 17, 'docs/recipes/saving/1']
-const isPlayed = (seedOrGame: number | string) => rounds(0, 1) > 0 || IN_CI.includes(seedOrGame)
+/** `npm run search` plays other seeds, and all of the release's games. */
+const IS_SEARCH = searchRounds(0, 0, 1) > 0
+const GAMES = ['starters/dots', 'starters/werewolf', 'docs/recipes/saving/1']
 
 describe("today's code plays like the last release", async () => {
-  if (!hasLastRelease) return void it.skip('needs the history of the repository')
+  if (!hasLastRelease) return void it('in every match', ({ skip }) => skip('This clone lacks the last release.'))
   const sides = await startSides()
-  const generated = searchSeeds(21, 21, 210).filter(isPlayed).map(generatedMatch)
-  const released = sides.games.map((game, at) => releasedMatch(game, searchSeed(1 + at)))
-  for (const match of [...generated, ...released.filter(({ game }) => isPlayed(game))])
+  const generated = (IS_SEARCH ? searchSeeds(0, 0, 70) : SEEDS).map(generatedMatch)
+  const released = (IS_SEARCH ? sides.games : GAMES).map((game, at) => releasedMatch(game, searchSeed(1 + 2 * at)))
+  for (const match of [...generated, ...released])
     it(describeMatch(match), async () => {
       const traces = await sides.play(match)
       // Two matches that both break down at once would be equal, too.

@@ -30,12 +30,17 @@ const CARRIED: readonly Choice[] = [
   ['watches', 'ends-by-forMs', 'ends-by-schedule'],
   ['saves trades', 'narrow-field'],
   ['late-presses'],
+  ['secrets'],
+  ['fuses'],
 ]
 const CARRIED_CHANCE = 0.7
 /** After the calm, one player reconnects, and another leaves and comes back. Each resume makes the match longer, too. */
 const UNREST_SECONDS = 2
 const CHANCE = 0.5
 const NETWORK_NAMES = Object.keys(NETWORKS) as Match['network'][]
+
+/** A few games that together have every trait, network and kind of resume, as matches.test.ts checks. One has a crowd. */
+export const SEEDS = [20, 25, 44, 47, 52, 56, 57]
 
 /** The first resume comes at any moment of the unrest, so it may find a player away. */
 function conditions(seed: number, calmSeconds: number, resumeCount: number) {

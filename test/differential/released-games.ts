@@ -1,16 +1,14 @@
 /** Takes a release's starters, and the games in its docs, from git. */
-import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
-import { unpackPrograms } from '../cluster/last-release/peers.ts'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { extract } from './release-sources.ts'
 
-const PATCH = fileURLToPath(new URL('../upgrade-steps.patch', import.meta.url))
 const RAW_IMPORT = /^import (\w+) from '(.+)\?raw'/gm
 
 /** Returns a folder whose imports resolve to today's packages, and the names of the games in its `examples`. */
 export async function unpackGames(commit: string): Promise<{ folder: string; games: string[] }> {
-  const folder = unpackPrograms(commit, ['docs', 'examples/starters'])
+  const folder = extract(commit, ['docs', 'examples/starters'])
   const examples = join(folder, 'examples')
   const url = pathToFileURL(join(folder, 'docs/.vitepress/projects.ts')).href
   const { allProjects, writeProjects }: typeof import('../../docs/.vitepress/projects.ts') = await import(url)
@@ -33,14 +31,6 @@ export function copyGames(folder: string, target: string): string {
   const copy = mkdtempSync(join(target, 'games-'))
   cpSync(join(folder, 'examples'), copy, { recursive: true })
   return copy
-}
-
-/** Takes the changelog's step for games whose clients predict their rivals. The other steps change what a game does. */
-export function withPublicInputs(games: string): string {
-  const files = ['starters/crates', 'starters/football', 'starters/party', 'starters/racers', 'docs/recipes/physics/1']
-  const options = ['apply', ...files.map((game) => `--include=${game}/*`), PATCH]
-  execFileSync('git', options, { cwd: games, env: { ...process.env, GIT_CEILING_DIRECTORIES: dirname(games) } })
-  return games
 }
 
 function editSources(folder: string, edit: (code: string, file: string) => string): void {

@@ -1,15 +1,15 @@
 /** Runs the two sides of a comparison, each in a process of its own. */
-import { cpSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { fork } from 'node:child_process'
+import { cpSync, rmSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { afterAll } from 'vitest'
-import { FOR_SHORT_RUNS } from '../../scripts/rigs/source-flags.ts'
-import { folderOfRelease, forkPeer, LAST_RELEASE } from '../cluster/last-release/peers.ts'
+import { FOR_SHORT_RUNS, SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import type { Job, Match, Played, Trace } from './play/match.ts'
-import { copyGames, unpackGames, withPublicInputs } from './released-games.ts'
+import { LAST_RELEASE, unpackRelease } from './release-sources.ts'
+import { copyGames, unpackGames } from './released-games.ts'
 
-const HERE = fileURLToPath(new URL('.', import.meta.url))
-const FLAGS = [...FOR_SHORT_RUNS, '--min-semi-space-size=32']
+const HERE = import.meta.dirname
+const FLAGS = [...SOURCE_FLAGS, ...FOR_SHORT_RUNS, '--min-semi-space-size=32']
 
 export interface Traces {
   readonly release: Trace
@@ -28,28 +28,47 @@ export interface Sides {
 /** Call this in a `describe`. The processes end with it. */
 export async function startSides(): Promise<Sides> {
   const { folder, games } = await unpackGames(LAST_RELEASE)
-  const release = folderOfRelease(LAST_RELEASE)
-  const older = forkPeer(programIn(release), [], FLAGS)
-  const newer = forkPeer(join(HERE, 'play/main.ts'), [], FLAGS)
+  const release = unpackRelease(LAST_RELEASE)
+  const older = startSide(programIn(release))
+  const newer = startSide(join(HERE, 'play/main.ts'))
   afterAll(() => {
     older.kill()
     newer.kill()
+    for (const unpacked of [folder, release]) rmSync(dirname(unpacked), { recursive: true })
   })
   // Each mode has a copy of the games, so that their modules are in the same state for all three.
   const copies = {
     record: copyGames(folder, release),
-    replay: withPublicInputs(copyGames(folder, folder)),
-    live: withPublicInputs(copyGames(folder, folder)),
+    replay: copyGames(folder, folder),
+    live: copyGames(folder, folder),
   }
   return {
     games,
     async play(match) {
       const job = (mode: Job['mode']): Job => ({ match, mode, games: copies[mode] })
-      const { trace, recording } = await older.call<Played>('play', job('record'))
-      const replay = await newer.call<Played>('play', { ...job('replay'), recording })
-      const live = await newer.call<Played>('play', { ...job('live'), recording })
+      const { trace, recording } = await older.play(job('record'))
+      const replay = await newer.play({ ...job('replay'), recording })
+      const live = await newer.play({ ...job('live'), recording })
       return { release: trace, replay: replay.trace, live: live.trace }
     },
+  }
+}
+
+/** The process plays one match at a time. */
+function startSide(program: string) {
+  const child = fork(program, { execArgv: FLAGS })
+  let answer = Promise.withResolvers<Played>()
+  child.on('message', (message: { played: Played } | { error: string }) =>
+    'error' in message ? answer.reject(new Error(message.error)) : answer.resolve(message.played),
+  )
+  child.on('exit', () => child.killed || answer.reject(new Error(`${program} has ended.`)))
+  return {
+    play(job: Job): Promise<Played> {
+      answer = Promise.withResolvers()
+      child.send(job)
+      return answer.promise
+    },
+    kill: () => child.kill('SIGKILL'),
   }
 }
 

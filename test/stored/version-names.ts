@@ -51,23 +51,21 @@ const GAMES: Readonly<Record<string, () => object>> = {
   bodies3d: () => bodies(physics3d(), 'sphere'),
 }
 
-const MODULES: Readonly<Record<string, (line: string) => string>> = {
-  'game.ts': (line) =>
-    `import { defineGame } from 'tickmesh'\nimport { entities } from './entities.ts'\n\nexport const game = defineGame({\n  id: 'named',\n${line}  input: {},\n  entities,\n})\n`,
-  'entities.ts': () => 'export const entities = { hero: { max: MAX_HEROES, fields: {} } }\n',
+const MODULES: Readonly<Record<string, string>> = {
+  'game.ts': `import { defineGame } from 'tickmesh'\nimport { entities } from './entities.ts'\n\nexport const game = defineGame({\n  id: 'named',\n  input: {},\n  entities,\n})\n`,
+  'entities.ts': 'export const entities = { hero: { max: MAX_HEROES, fields: {} } }\n',
 }
 
-/** `options` go into `defineGame`. */
-export function namesOfGames(options: object) {
+export function namesOfGames() {
   const named = Object.entries(GAMES).map(([name, definition]) => {
-    const game = tickmesh.defineGame({ id: name, input: {}, ...definition(), ...options } as never)
+    const game = tickmesh.defineGame({ id: name, input: {}, ...definition() } as never)
     return [name, { schemaHash: game.schemaHash }]
   })
   return Object.fromEntries(named)
 }
 
-/** The name that a build gives a game with this line in `defineGame`. */
-export function buildNameWith(line: string): Promise<string> {
-  const read = async (id: string) => ({ text: MODULES[id]?.(line) ?? '', imports: ['entities.ts'] })
+/** The name that a build gives the game in `MODULES`. */
+export function buildName(): Promise<string> {
+  const read = async (id: string) => ({ text: MODULES[id] ?? '', imports: ['entities.ts'] })
   return sourceHash('game.ts', read, { env: {}, define: { MAX_HEROES: '4' } })
 }

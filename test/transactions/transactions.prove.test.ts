@@ -7,7 +7,7 @@ import { IN_RULES, IN_STEPS, IN_WORLD, READ_ONLY } from './operations.ts'
 import { ALL_KINDS, everything, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
 
 /** `npm run check` keeps this list equal to the sources. The client's `Room` comes before the server's. */
-const PUBLIC_NAMES = readFileSync(new URL('../../public-names.txt', import.meta.url), 'utf8').split('\n')
+const PUBLIC_NAMES = readFileSync(new URL('../../scripts/checks/public-names.txt', import.meta.url), 'utf8').split('\n')
 
 function membersOf(type: string): string[] {
   const line = PUBLIC_NAMES.findLast((line) => new RegExp(`^type ${type}\\??: `).test(line)) ?? ''

@@ -1,11 +1,11 @@
 /** Puts a game and its rules together from traits. The match's seed draws their numbers. */
-import * as tickmesh from 'tickmesh'
-import { defineGame, fixed, float32, SeededRandom, stick } from 'tickmesh'
+import { defineGame, fixed, float32, publicInput, SeededRandom, stick } from 'tickmesh'
 import type { Match } from '../play/match.ts'
 import type { Program } from '../play/play-match.ts'
 import { body2d, body3d } from './bodies.ts'
 import { glides, walks } from './movement.ts'
 import { timers, watches } from './rounds.ts'
+import { fuses, secrets } from './secrets.ts'
 import { darts, rays } from './shooting.ts'
 import { dice, fields, saves } from './state.ts'
 import { attachments, interest } from './surroundings.ts'
@@ -26,11 +26,12 @@ const TRAITS = {
   interest,
   timers,
   watches,
+  secrets,
+  fuses,
 }
 const ROUND_MS = 500
 
-/** `options` go into `defineGame`. */
-export async function generateGame({ traits: names, seed }: Match, options: object): Promise<Program> {
+export async function generateGame({ traits: names, seed }: Match): Promise<Program> {
   const random = new SeededRandom(seed)
   const has = (name: string) => names.includes(name)
   const is3d = has('walks') || has('body3d')
@@ -47,10 +48,9 @@ export async function generateGame({ traits: names, seed }: Match, options: obje
   const { game, hero, entities, rules } = traits.reduce(merge)
   const definition = {
     ...game,
-    ...options,
     id: 'generated',
     snapshotRate: oneOf(random, [15, 20, 30]),
-    attributes: { room: { luck: 0, round: 0, pulse: 0, notice: 0, gems: '', minted: 0 } },
+    attributes: { room: { luck: 0, round: 0, pulse: 0, notice: 0, gems: '', minted: 0, hands: '' } },
     entities: { hero, ...entities },
   }
   return { game: defineGame(definition as never), rules: rules as never }
@@ -60,12 +60,8 @@ export async function generateGame({ traits: names, seed }: Match, options: obje
 function base({ at, has }: Setting): Trait {
   const noted = () => {}
   return {
-    // Clients predict their rivals' bodies. The last release has no `publicInput`, and sends them every input.
-    game: {
-      input: {
-        move: (has('body2d') || has('body3d')) && 'publicInput' in tickmesh ? tickmesh.publicInput(stick()) : stick(),
-      },
-    },
+    // Clients predict their rivals' bodies.
+    game: { input: { move: has('body2d') || has('body3d') ? publicInput(stick()) : stick() } },
     rules: {
       onCreate: (room) => room.scheduleEvery('round', ROUND_MS),
       onJoin: (room, { seat }) => room.spawn('hero', { owner: seat, ...at(0, 2.5 * seat - 3, has('walks') ? 2.5 : 1) }),

@@ -1,5 +1,15 @@
 /** A generated game is a hero with some traits. Each trait adds inputs, fields, entities and rules. */
-import type { EntityDefinition, EntityId, Field, LevelMesh, List, Rules, SeededRandom, Shape } from 'tickmesh'
+import type {
+  EntityDefinition,
+  EntityId,
+  Field,
+  LevelMesh,
+  List,
+  Rules,
+  SeededRandom,
+  Shape,
+  TimerSeconds,
+} from 'tickmesh'
 import type { HeldInput, Press, PressWithValues } from '../../../shared/src/game/input.ts'
 
 type Of<Value, Name extends string> = Record<Name, Field<Value, 'public'>>
@@ -14,8 +24,9 @@ export interface Generated extends Shape {
   }
   readonly entities: {
     hero: Body &
-      Of<number, 'tick' | 'bumps' | 'chestX' | 'chestY' | 'range' | 'viewTick' | 'near' | 'gold' | 'gems'> &
+      Of<number, 'tick' | 'bumps' | 'chestX' | 'chestY' | 'range' | 'viewTick' | 'near' | 'gold' | 'gems' | 'bangs'> &
       Of<number, 'tickRoll' | 'earlyRoll' | 'pressRoll' | 'secretRoll' | 'whole' | 'coarse' | 'turn' | 'real'> &
+      Of<TimerSeconds, 'fuse'> &
       Of<boolean, 'grounded' | 'isOn'> &
       Of<string, 'mood' | 'label'> &
       Of<Record<'wet' | 'warm', boolean>, 'state'> &
@@ -32,6 +43,8 @@ export interface Generated extends Shape {
   readonly toServer: { choose: Of<boolean, 'yes'> }
   readonly toClient: { told: Of<number, 'gold'> }
   readonly level: LevelMesh
+  readonly state: { hands: Record<number, number[]> }
+  readonly view: { hand: number[] }
 }
 
 type Entity<Name extends keyof Generated['entities']> = EntityDefinition<Name, Generated['entities'][Name], Generated>
@@ -39,7 +52,7 @@ type WithAnyFields<Definition> = Omit<Definition, 'fields' | 'body'> & { fields:
 
 export interface Trait {
   readonly game?: { readonly up?: 'y' } & Partial<
-    Record<'level' | 'input' | 'events' | 'commands' | 'messages' | 'watch', object>
+    Record<'level' | 'input' | 'events' | 'commands' | 'messages' | 'watch' | 'state', object>
   >
   /** Its `step` runs after the steps of earlier traits. */
   readonly hero?: Partial<WithAnyFields<Entity<'hero'>>>

@@ -43,8 +43,6 @@ export interface Trace {
   readonly resumes: { readonly tick: number; players: number }[]
   /** The tick at `calmMs`. */
   calmUntilTick: number
-  /** The ticks in which a player's input was missing, or was waiting for its turn. */
-  readonly stalledTicks: number[]
 }
 
 export function append<Value>(series: Series<Value>, field: string, tick: number, value: Value): void {

@@ -37,7 +37,7 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
   await physicsReady()
   const endMs = match.seconds * 1000
   const { calmMs } = match
-  const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], calmUntilTick: 0, stalledTicks: [] }
+  const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], calmUntilTick: 0 }
   const server = new ServerRecorder(game, trace)
   const screens = new RenderRecorder(game)
   // Screens are compared only during the calm.
@@ -62,8 +62,6 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
       const room = host.rooms.get(ROOM)
       if (room === undefined || room.tick === server.tick) return
       server.readRoom(room)
-      const players = host.runner.roomNamed(ROOM)?.seats.players ?? []
-      if (players.some(({ input }) => input.wait?.open.hasGuess)) trace.stalledTicks.push(room.tick)
       if (mode !== 'replay' && isDrawn()) screens.readServer(room.world, room.tick)
     },
   })
