@@ -40,8 +40,7 @@ export function roomMap(moment, options) {
     walls: [],
     shapes: [],
     isCut: false,
-    // Only shards of 0.9.0 read `inParts`.
-    ...watch('room.level', { room, levelKey, inParts: true }, Infinity),
+    ...watch('room.level', { room, levelKey }, Infinity),
   }
   if (camera.key !== `${levelKey} ${room}`) camera = newCamera(`${levelKey} ${room}`)
   const figures = moment.types.flatMap((type) => type.figures)
