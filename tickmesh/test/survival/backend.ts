@@ -2,7 +2,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
-import { onTestFinished } from 'vitest'
 
 export async function startBackend() {
   const [ledger, answered] = [new Map(), new Set()]
@@ -18,7 +17,6 @@ export async function startBackend() {
     response.writeHead(isLost ? 504 : 200).end()
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  onTestFinished(() => server.close().closeAllConnections())
   const backend = {
     url: `http://127.0.0.1:${server.address().port}`,
     /** While this is set, it books a call, but the caller sees a failure. */
@@ -28,6 +26,7 @@ export async function startBackend() {
     /** While this is set, it books nothing. */
     isAway: false,
     ledger,
+    close: () => server.close().closeAllConnections(),
     booked: () => [...ledger.values()].sort(),
     unanswered: () => [...ledger].filter(([id]) => !answered.has(id)),
   }

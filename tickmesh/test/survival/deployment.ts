@@ -1,83 +1,85 @@
-/** A built game on one volume, one database and one address, whose set-up a test can change while people play. */
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+/**
+ * A built game on one volume, one database and one address, whose set-up a test can change while people play. Tests run
+ * concurrently, so a deployment uses its test's context, and never the global hooks or `expect.poll`.
+ */
 import { join } from 'tickmesh/client'
-import { expect, onTestFailed, onTestFinished } from 'vitest'
-import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import { afterAll, beforeAll } from 'vitest'
+import { findServer } from '../../../scripts/install/servers.mjs'
+import { freePorts } from '../../../scripts/rigs/free-ports.ts'
+import { type PostgresProcess, startPostgres } from '../../../test/stores/postgres-process.ts'
 import { isRunning } from '../../src/processes/is-process-running.ts'
+import { SampleProject } from '../cli/sample-project.ts'
 import { startBackend } from './backend.ts'
-import { documentedFlags } from './documented-set-ups.ts'
-import { game } from './mine.ts'
+import { Builds } from './builds.ts'
+import { CLUSTER, documentedFlags } from './documented-set-ups.ts'
 
-export const soon = (read) => expect.poll(read, { timeout: 90_000 })
 const KEY = Buffer.alloc(32, 1).toString('base64')
 
-/** Puts the release with this mistake into `dist`. Each is built once. */
-export async function release(project, mistake, source = new URL('mine.ts', import.meta.url)) {
-  const [dist, kept] = [`${project.folder}/dist/server`, `${project.folder}/releases/${mistake}`]
-  if (existsSync(kept)) return cpSync(kept, dist, { recursive: true })
-  const code = readFileSync(source, 'utf8')
-  project.write({ 'src/server.ts': code.replace("'none'", `'${mistake}'`) })
-  const build = project.run('build')
-  expect(await build.exited, build.text()).toBe(0)
-  cpSync(dist, kept, { recursive: true })
+/**
+ * Call it at the top of a test file, with the URL of a game's module. It returns the function that gives a test its own
+ * deployment: a documented set-up plus `flags`, on SQLite or with `hasPostgres`.
+ */
+export function deploymentsOf(source) {
+  const builds = new Builds(source)
+  let postgres: PostgresProcess | undefined
+  let databases = 0
+
+  beforeAll(async () => {
+    if (findServer('postgres') === undefined) return
+    postgres = await startPostgres([])
+    await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
+  })
+  afterAll(() => Promise.all([builds.remove(), postgres?.end()]))
+
+  async function newDatabase() {
+    const name = `game${++databases}`
+    await postgres.sql(`CREATE DATABASE ${name} OWNER game`)
+    return { url: `postgres://game:secret@127.0.0.1:${postgres.port}/${name}`, sql: (text) => postgres.sql(text, name) }
+  }
+
+  return async (context, { flags = [], hasPostgres = false }) => {
+    context.skip(hasPostgres && postgres === undefined, 'there is no PostgreSQL')
+    const { game } = await import(source.href)
+    return deploymentOf(context, { game, builds, flags, database: hasPostgres ? await newDatabase() : undefined })
+  }
 }
 
-/**
- * Without `postgres`, the game saves in SQLite. `source` is the URL of another game than mine.ts. With `added`, the set-ups
- * are those of documented-set-ups.ts, plus these flags.
- */
-export async function deploymentOf(project, postgres, { drainMs = 100, source, added } = {}) {
+async function deploymentOf({ expect, onTestFailed, onTestFinished }, { game, builds, flags, database }) {
+  const soon = (read, options) => expect.poll(read, { timeout: 90_000, interval: 100, ...options })
   const backend = await startBackend()
-  const volume = added ? `${project.folder}/data` : mkdtempSync(`${tmpdir()}/tickmesh-survival-`)
-  const journals = `${volume}/journals`
-  const ports = []
-  while (ports.length < 6) ports.push(await freePort())
-  const seeds = ports.slice(3).map((port) => `127.0.0.1:${port}`)
-  const FLAGS = {
-    'one process': [[`--matches-dir=${journals}`]],
-    'two shards': [[`--matches-dir=${journals}`, '--shards=2']],
-    'three shards': [[`--matches-dir=${journals}`, '--shards=3', `--drain-ms=${drainMs}`]],
-    'a cluster': ['a', 'b', 'c'].map((name, at) => [
-      ...['--cluster=mine', `--name=${name}`, '--found=a,b,c', `--join=${seeds}`, `--cluster-port=${ports[3 + at]}`],
-      ...[`--matches-dir=${journals}/shard-${at + 1}`, `--data-dir=${volume}/${name}`, `--drain-ms=${drainMs}`],
-    ]),
-  }
-  function flagsOf(setUp) {
-    if (!added) return FLAGS[setUp].map((flags) => ['--keep-matches', ...flags])
-    return documentedFlags(setUp, seeds).map((flags) => [...flags, ...added])
-  }
-  if (added) project.write({ 'cluster.key': KEY })
-  const [commands, all] = [[], []]
+  const project = SampleProject.light(undefined, ['pg'])
+  project.write({ 'cluster.key': KEY })
+  Object.assign(project.variables, { BACKEND: backend.url }, database && { TICKMESH_DATABASE: database.url })
+  const volume = `${project.folder}/data`
+  const ports = await freePorts(3)
+  const seeds = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
+  const [commands, all, players] = [[], [], []]
   const staysDown = new Set()
   let [current, isUp] = ['', false]
   const text = () => all.map((command) => command.text()).join('\n')
-  const get = (at, path) => fetch(`http://127.0.0.1:${ports[at]}${path}`).then((answer) => answer.text(), String)
+  const get = (at, path) =>
+    fetch(`http://127.0.0.1:${ports[at]}${path}`)
+      .then((answer) => answer.text())
+      .catch(String)
 
   /** Like a hosting platform, this restarts a process that exits. */
   function launch(at) {
-    project.variables.BACKEND = backend.url
-    if (added && !postgres) delete project.variables.TICKMESH_DATABASE
-    else project.variables.TICKMESH_DATABASE = postgres ?? `${volume}/saves.db`
-    if (current === 'a cluster' && !added) project.variables.TICKMESH_CLUSTER_KEY = KEY
-    else delete project.variables.TICKMESH_CLUSTER_KEY
     const common = ['--host=127.0.0.1', `--port=${ports[at]}`, '--log-level=info']
-    commands[at] = project.run('start', ...common, ...flagsOf(current)[at])
+    commands[at] = project.run('start', ...common, ...documentedFlags(current, seeds)[at], ...flags)
     all.push(commands[at])
     void commands[at].exited.then(() => isUp && !staysDown.has(at) && launch(at))
   }
 
   const deployment = {
-    ...{ volume, journals, text, commands, backend, staysDown },
+    ...{ project, volume, database, text, commands, backend, staysDown, soon },
     journalFolders: () =>
-      added && current === 'a cluster' ? ['a', 'b', 'c'].map((name) => `${volume}/${name}/journals`) : [journals],
-    url: `ws://127.0.0.1:${ports[0]}`,
+      (current === CLUSTER ? ['a/', 'b/', 'c/'] : ['']).map((shard) => `${volume}/${shard}journals`),
     readiness: () => Promise.all(commands.map((_, at) => get(at, '/readyz').then((answer) => answer.trim()))),
     async start(setUp = current, mistake = 'none') {
-      await release(project, mistake, source)
+      await builds.install(mistake, project)
       current = setUp
       isUp = true
-      for (const at of flagsOf(setUp).keys()) launch(at)
+      for (const at of documentedFlags(setUp, seeds).keys()) launch(at)
       await deployment.whole()
     },
     async restart(mistake) {
@@ -86,17 +88,17 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source, a
     },
     /** A rolling update: by SIGHUP, or in a cluster one shard at a time, even if its release is failing. */
     async roll(mistake) {
-      await release(project, mistake, source)
+      await builds.install(mistake, project)
       for (const command of [...commands]) {
-        command.process.kill(current === 'a cluster' ? 'SIGTERM' : 'SIGHUP')
-        await (current === 'a cluster' ? command.exited : command.prints(/roll-done|All shards run the former build/))
+        command.process.kill(current === CLUSTER ? 'SIGTERM' : 'SIGHUP')
+        await (current === CLUSTER ? command.exited : command.prints(/roll-done|All shards run the former build/))
         await deployment.whole()
       }
     },
     async whole() {
       for (const at of commands.keys()) {
         await soon(() => get(at, '/readyz')).toMatch(/^ready|^the release is failing/)
-        if (added?.includes('--standby=0')) continue
+        if (flags.includes('--standby=0')) continue
         await soon(() => get(at, '/metrics')).not.toMatch(/^\w+rooms_unsafe\S* [1-9]/m)
       }
     },
@@ -118,16 +120,19 @@ export async function deploymentOf(project, postgres, { drainMs = 100, source, a
       for (const each of stopping) each.process.kill(signal)
       await Promise.all(stopping.map(({ exited }) => exited))
     },
-    async enter(room) {
-      const player = await join(game, deployment.url, { room, auth: room, retryMs: 60_000 })
-      onTestFinished(() => void player.leave())
+    /** By default, a room's player has the room's name as its account. */
+    async enter(room, options = {}) {
+      const player = await join(game, `ws://127.0.0.1:${ports[0]}`, { room, auth: room, retryMs: 60_000, ...options })
+      players.push(player)
       return player
     },
   }
   onTestFailed(() => void process.stderr.write(text()))
   onTestFinished(async () => {
+    for (const player of players) void player.leave()
     await deployment.stop('SIGKILL')
-    rmSync(volume, { recursive: true, force: true, maxRetries: 5 })
+    backend.close()
+    await project.remove()
   })
   return deployment
 }

@@ -1,54 +1,42 @@
 /** The ledger of the simulation's feature `bank`, against real processes: the gold in bags, bank and outbox is constant. */
-import { join } from 'tickmesh/client'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
-import { startPostgres } from '../../../test/stores/postgres-process.ts'
-import { SampleProject } from '../cli/sample-project.ts'
-import { deploymentOf, soon } from './deployment.ts'
-import { GOLD, game } from './vault.ts'
+import { deploymentsOf } from './deployment.ts'
+import { SHARDS } from './documented-set-ups.ts'
+import { GOLD } from './vault.ts'
 
 const ACCOUNTS = ['ann', 'bob', 'cem', 'dee', 'poor', 'cursed']
 const VISITS = 3
 
-async function startVault() {
-  const project = SampleProject.light(undefined, ['pg'])
-  const postgres = await startPostgres([])
-  onTestFinished(() => Promise.all([project.remove(), postgres.end()]))
-  await postgres.sql(`CREATE USER game PASSWORD 'secret'`)
-  await postgres.sql('CREATE DATABASE vault OWNER game')
-  const database = `postgres://game:secret@127.0.0.1:${postgres.port}/vault`
-  const source = new URL('vault.ts', import.meta.url)
-  const deployment = await deploymentOf(project, database, { source, drainMs: 8_000 })
-  await deployment.start('three shards')
+const deploy = deploymentsOf(new URL('vault.ts', import.meta.url))
 
-  /** One statement reads bags and outbox, so it sees them between two transactions. */
-  async function books() {
-    const rows = await postgres.sql(
-      `SELECT account AS id, 'saved' AS state, data FROM tickmesh_saved WHERE data IS NOT NULL
-       UNION ALL SELECT id, state, data FROM ${OUTBOX} WHERE state <> 'finished'`,
-      'vault',
-    )
-    const all = rows.map(({ data, ...row }) => ({ ...row, ...JSON.parse(data) }))
-    const bags = ACCOUNTS.map((account) => all.find(({ id }) => id === account) ?? { gold: GOLD.first, swords: 0 })
-    const outbox = all.filter(({ state }) => state !== 'saved')
-    // A payment whose answer was lost is in both the bank and the outbox.
-    const paid = [...new Map([...outbox.map((row) => [row.id, row]), ...deployment.backend.ledger]).values()]
-    return { bags, outbox, total: [...bags, ...paid].reduce((sum, { gold }) => sum + gold, 0) }
-  }
-
-  async function enter(auth, room, retryMs = 60_000) {
-    const player = await join(game, deployment.url, { room, auth, retryMs })
-    onTestFinished(() => void player.leave())
-    return player
-  }
-  return { project, deployment, books, enter }
+/** One statement reads bags and outbox, so it sees them between two transactions. */
+async function booksOf({ database, backend }) {
+  const rows = await database.sql(
+    `SELECT account AS id, 'saved' AS state, data FROM tickmesh_saved WHERE data IS NOT NULL
+     UNION ALL SELECT id, state, data FROM ${OUTBOX} WHERE state <> 'finished'`,
+  )
+  const all = rows.map(({ data, ...row }) => ({ ...row, ...JSON.parse(data) }))
+  const bags = ACCOUNTS.map((account) => all.find(({ id }) => id === account) ?? { gold: GOLD.first, swords: 0 })
+  const outbox = all.filter(({ state }) => state !== 'saved')
+  // A payment whose answer was lost is in both the bank and the outbox.
+  const paid = [...new Map([...outbox.map((row) => [row.id, row]), ...backend.ledger]).values()]
+  return { outbox, total: [...bags, ...paid].reduce((sum, { gold }) => sum + gold, 0) }
 }
 
 const ask = (player, name) => player.request(name, {}, { timeoutMs: 90_000 })
 
-it('keeps all gold on three shards through a bad release and its rollback', { timeout: 600_000 }, async () => {
-  const { project, deployment, books, enter } = await startVault()
-  const { backend, text } = deployment
+it('keeps all gold on three shards through kills, a bad release and its rollback', {
+  timeout: 600_000,
+}, async (context) => {
+  const deployment = await deploy(context, {
+    flags: ['--shards=3', '--keep-matches', '--drain-ms=8000'],
+    hasPostgres: true,
+  })
+  await deployment.start(SHARDS)
+  const { project, backend, text, soon } = deployment
+  const books = () => booksOf(deployment)
+  const enter = (auth, room, retryMs = 60_000) => deployment.enter(room, { auth, retryMs })
   const expectAllGold = () => soon(async () => (await books()).total).toBe(ACCOUNTS.length * GOLD.first)
   const inOutbox = async () => (await books()).outbox.map(({ account, kind }) => `${kind} of ${account}`).sort()
   backend.losesEvery = 3
@@ -73,14 +61,21 @@ it('keeps all gold on three shards through a bad release and its rollback', { ti
   await soon(inOutbox).toEqual(['deposit of bob', 'sword of bob', 'sword of cem'])
   await expectAllGold()
 
+  // All processes are killed while those payments wait.
+  await deployment.stop('SIGKILL')
+  await expectAllGold()
+  await deployment.start()
+  await Promise.all([traveller, cem, dee, poor, cursed].map((player) => ask(player, 'look')))
+  await expectAllGold()
+
   // In the bad release, each of Bob's visits fails after its toll, in its room's first tick, and one deposit crashes its process.
   await deployment.roll('bad')
   for (let visit = 0; visit < VISITS; visit++) await expect(enter('bob', `cave-${visit}`, 0)).rejects.toThrow()
   expect(text()).toContain('a mistake in the first tick')
   await cursed.leave()
-  await expect
-    .poll(async () => (await books()).outbox, { timeout: 240_000, interval: 1_000 })
-    .toContainEqual(expect.objectContaining({ account: 'cursed', state: 'parked' }))
+  await soon(async () => (await books()).outbox, { timeout: 240_000, interval: 1_000 }).toContainEqual(
+    expect.objectContaining({ account: 'cursed', state: 'parked' }),
+  )
   await deployment.whole()
   await expectAllGold()
 

@@ -5,7 +5,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { defineCharacter, defineGame, defineRules, int, request } from 'tickmesh'
 
-/** What is wrong with this release. For a deploy, the suite edits this line and builds again. */
+/** What is wrong with this release. For a deploy, builds.ts edits this line and builds again. */
 const mistake = process.env.MISTAKE ?? 'none'
 /** The rooms that have thrown in this process. */
 const thrown = new Set<string>()
@@ -45,7 +45,6 @@ export const rules = defineRules(game, {
     dig(room, player) {
       room.setAttributes({ dug: room.attributes.dug + 1 })
       room.effect('book', `${room.id}: dig ${room.attributes.dug}`)
-      if (mistake === 'later') room.schedule('collapse', 3_000)
       return { dug: room.attributes.dug, gems: bag.change(player, (own) => ++own.gems), pid: process.pid }
     },
     /** Changes the match, but saves nothing. */
@@ -67,13 +66,12 @@ export const rules = defineRules(game, {
     doom: (room) => void room.schedule('doom', 500),
   },
   // One broken timer does not point to the release, but an `onTick` that keeps throwing does.
-  ...(['doomThrows', 'later'].includes(mistake) && {
+  ...(mistake === 'doomThrows' && {
     onTick: (room) => void (room.attributes.isDoomed && fail(room.id)),
   }),
   timers: {
     exit: () => process.exit(1),
     doom: (room) => (mistake === 'doomExits' ? process.exit(1) : room.setAttributes({ isDoomed: true })),
-    collapse: (room) => void (mistake === 'later' && room.setAttributes({ isDoomed: true })),
     slip: (room) => void (thrown.has(room.id) || fail(room.id)),
     hang() {
       for (;;) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)

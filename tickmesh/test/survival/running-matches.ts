@@ -1,13 +1,12 @@
 /** Six matches of mine.ts, and what their backend must have booked in the end. */
 import { expect } from 'vitest'
-import { soon } from './deployment.ts'
 
 export const ROOMS = ['a', 'b', 'c', 'd', 'e', 'f']
 export const dig = (player) => player.request('dig', {}, { timeoutMs: 90_000 })
 
 /** `pid` in the result is the process of the first room. */
 export async function startMatches(deployment) {
-  const players = await Promise.all(ROOMS.map(deployment.enter))
+  const players = await Promise.all(ROOMS.map((room) => deployment.enter(room)))
   await deployment.whole()
   const owed = []
   let digs = 0
@@ -19,7 +18,7 @@ export async function startMatches(deployment) {
     return answers[0].pid
   }
   async function expectAllPaid() {
-    const { backend, metric } = deployment
+    const { soon, backend, metric } = deployment
     owed.push(...ROOMS.flatMap((room) => [`${room}: wage for ${digs}`, `${room}: result`]))
     await soon(() => metric('rooms')).toBe(0)
     await soon(() => [backend.booked(), backend.unanswered()]).toEqual([owed.toSorted(), []])

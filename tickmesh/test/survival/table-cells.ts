@@ -5,53 +5,25 @@
 import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { expect } from 'vitest'
-import { soon } from './deployment.ts'
 import { CLUSTER, ONE_PROCESS, SHARDS } from './documented-set-ups.ts'
 import { dig, ROOMS } from './running-matches.ts'
+import { badRoom, ends, goesOn, KEEP, killOne, POSTGRES, save, withPayoutsInFlight } from './trials.ts'
 
-const KEEP = { flags: ['--keep-matches'] }
 /** The manifest for Kubernetes has this. */
 const PROXY = { flags: ['--ingress=proxy'] }
 /** With any time at all, a drain would wait, and its rooms could migrate meanwhile. */
 const SHORT_DRAIN = { flags: ['--drain-ms=0'] }
-const POSTGRES = { hasPostgres: true }
 
 const mark = (player) => player.request('mark', {}, { timeoutMs: 90_000 })
-const save = (player) => player.request('save', {}, { timeoutMs: 90_000 })
 const wipe = (folder) => rmSync(folder, { recursive: true, force: true })
 const indexOf = ({ commands }, pid) => commands.findIndex((each) => each.process.pid === pid)
 
-/** Every match must go on exactly where it was, and the backend must book all that is owed exactly once. */
-const goesOn = (name, event, options) => ({
-  name,
-  ...options,
-  async run(deployment, matches) {
-    await event(deployment, matches)
-    await matches.playToEnd()
-  },
-})
-
-/** Every client must learn that its match is over. No hook runs, and the players keep their last save. */
-const ends = (name, event, options) => ({
-  name,
-  ...options,
-  async run(deployment, { players, owed }) {
-    await Promise.all(players.map(save))
-    await soon(deployment.backend.booked).toEqual(owed.toSorted())
-    await event(deployment)
-    await soon(() => players.filter(({ open }) => open).length).toBe(0)
-    expect(await dig(await deployment.enter('a'))).toMatchObject({ dug: 1, gems: 2 })
-    await soon(deployment.backend.booked).toEqual([...owed, 'a: dig 1'].sort())
-  },
-})
-
 const deploys = (how) =>
-  goesOn(`a deploy and a rollback by a ${how}`, async (deployment, { allDig }) => {
+  goesOn(`a deploy by a ${how}, and a rollback by a restart`, async (deployment, { allDig }) => {
     await deployment[how]('harmless')
     await allDig()
-    await deployment[how]('none')
+    await deployment.restart('none')
   })
-const restartAll = (deployment) => deployment.restart()
 
 const withoutVolume = (signal) => async (deployment) => {
   await deployment.stop(signal)
@@ -77,9 +49,11 @@ const takenOverAfter =
   async (deployment, { pid, allDig }) => {
     deployment.staysDown.add(indexOf(deployment, pid))
     process.kill(pid, signal)
-    await soon(deployment.text).toContain('room-taken-over')
+    await deployment.soon(deployment.text).toContain('room-taken-over')
     expect(await allDig()).not.toBe(pid)
   }
+
+const killWithPayouts = goesOn('a kill with payouts in flight', withPayoutsInFlight(killOne))
 
 const killAll = (deployment) => deployment.stop('SIGKILL').then(() => deployment.start())
 
@@ -87,7 +61,7 @@ async function killAllTwice(deployment) {
   const resumes = () => deployment.text().split(/matches-resumed|room-taken-over/).length
   const before = resumes()
   await killAll(deployment)
-  await expect.poll(resumes, { timeout: 90_000, interval: 5 }).toBeGreaterThan(before)
+  await deployment.soon(resumes, { interval: 5 }).toBeGreaterThan(before)
   await killAll(deployment)
 }
 
@@ -101,20 +75,20 @@ async function stallAlone(_, { pid, allDig }) {
 async function stallUntilTakenOver(deployment, matches) {
   await takenOverAfter('SIGSTOP')(deployment, matches)
   process.kill(matches.pid, 'SIGCONT')
-  await soon(deployment.text).toContain('life-ended')
+  await deployment.soon(deployment.text).toContain('life-ended')
 }
 
 async function stallUntilRemoved(deployment, { pid, allDig }) {
   const viewsOfTwo = () => deployment.text().split(': 2 members').length
   const before = viewsOfTwo()
   process.kill(pid, 'SIGSTOP')
-  await soon(viewsOfTwo).toBeGreaterThan(before)
+  await deployment.soon(viewsOfTwo).toBeGreaterThan(before)
   process.kill(pid, 'SIGCONT')
-  await soon(deployment.text).toContain('life-ended')
+  await deployment.soon(deployment.text).toContain('life-ended')
   expect(await allDig()).toBe(pid)
 }
 
-const aThrow = goesOn('a timer throws', async ({ metric }, { players: [player] }) => {
+const aThrow = goesOn('a timer throws', async ({ soon, metric }, { players: [player] }) => {
   player.send('slip', {})
   await soon(() => metric('room_failures_total')).toBe(1)
 })
@@ -126,20 +100,26 @@ const badReleases = (how) =>
       await deployment[how](mistake)
       await matches.allDig()
       matches.players[0].send('doom', {})
-      await soon(() => deployment.metric('rooms_held')).toBe(1)
+      await deployment.soon(() => deployment.metric('rooms_held')).toBe(1)
       await deployment[how]('none')
     }),
   )
 
-const badRooms = ['hang', 'exit'].map((message) =>
-  goesOn(`another room's code ${message}s`, async (deployment, { owed }) => {
-    const victim = await deployment.enter('cursed')
-    await deployment.whole()
-    victim.send(message, {})
-    await soon(() => victim.open).toBe(false)
-    owed.push('cursed: wage for 0', 'cursed: result')
-  }),
-)
+/** The mistake comes from a variable, so the code is the same, and the restart is no deploy. */
+const sameCodeThrows = {
+  name: 'the same code throws after a restart, and no room is held',
+  async run(deployment, { players, playToEnd }) {
+    deployment.project.variables.MISTAKE = 'doomThrows'
+    await deployment.restart()
+    for (const player of players) player.send('doom', {})
+    // After a deploy, a room is held at its fifth throw.
+    await deployment.soon(() => deployment.metric('room_failures_total')).toBeGreaterThan(6 * ROOMS.length)
+    await playToEnd()
+    expect(deployment.text()).not.toContain('room-held')
+  },
+}
+
+const badRooms = ['hang', 'exit'].map(badRoom)
 
 /** A running server may rename a `.new` file while its folder is being copied. */
 const copy = (from, to) => cpSync(from, to, { recursive: true, filter: (path) => !/\.(sock|new)$/.test(path) })
@@ -182,17 +162,36 @@ const restoredBackup = {
       copy(`${folder}-backup`, folder)
     }
     await deployment.start()
-    await soon(() => first.open).toBe(false)
+    await deployment.soon(() => first.open).toBe(false)
     expect(await dig(await deployment.enter('a'))).toMatchObject({ dug: 1, gems: 3 })
     expect(await Promise.all(others.map(mark))).toEqual(others.map(() => ({ marks: 1 })))
     expect(await Promise.all(others.map(dig))).toMatchObject(others.map(() => ({ dug: 2, gems: 2 })))
   },
 }
 
+/** The matches have ended and paid since the backup, so none may resume and pay again. */
+const olderVolume = {
+  name: 'a backup of ended matches is restored',
+  async run(deployment, { players, owed, allDig, expectAllPaid }) {
+    const [folder] = deployment.journalFolders()
+    await deployment.stop('SIGKILL')
+    copy(folder, `${folder}-backup`)
+    await deployment.start()
+    await allDig()
+    await Promise.all(players.map((player) => player.leave()))
+    await expectAllPaid()
+    await deployment.stop('SIGKILL')
+    copy(`${folder}-backup`, folder)
+    await deployment.start()
+    expect(await dig(await deployment.enter('a'))).toMatchObject({ dug: 1, gems: 3 })
+    await deployment.soon(deployment.backend.booked).toEqual([...owed, 'a: dig 1'].sort())
+  },
+}
+
 /** Each journal loses its end, in the middle of a record. */
 const powerCut = goesOn('the power is cut', async (deployment, { players, owed }) => {
   await Promise.all(players.map(save))
-  await soon(deployment.backend.booked).toEqual(owed.toSorted())
+  await deployment.soon(deployment.backend.booked).toEqual(owed.toSorted())
   await Promise.all(players.map(mark))
   await deployment.stop('SIGKILL')
   const files = deployment.journalFolders().flatMap(journalsIn)
@@ -205,13 +204,12 @@ const powerCut = goesOn('the power is cut', async (deployment, { players, owed }
 export const TABLE = [
   [
     'a deploy, rollback or restart on the same volume',
-    ['resumes', deploys('restart'), goesOn('a restart', restartAll)],
-    ['resumes', deploys('roll'), goesOn('a restart', restartAll)],
+    ['resumes', deploys('restart')],
+    ['resumes', deploys('roll')],
     [
       'resumes',
       deploys('roll'),
       goesOn('a deploy behind one address', (deployment) => deployment.roll('harmless'), PROXY),
-      goesOn('a restart of all', restartAll),
     ],
   ],
   [
@@ -221,23 +219,23 @@ export const TABLE = [
       goesOn('a deploy', withoutVolume('SIGTERM'), { ...KEEP, ...POSTGRES }),
     ],
     ['reverts', ends('a deploy', withoutVolume('SIGTERM'), POSTGRES)],
-    ['migrates', goesOn('a deploy', rollWithoutVolumes)],
+    ['migrates', goesOn('a deploy', rollWithoutVolumes, { isAlone: true })],
   ],
   [
     'one process is killed',
-    ['resumes at its restart', goesOn('a kill', (_, { pid }) => process.kill(pid, 'SIGKILL'))],
-    ['a sibling resumes it from disk', goesOn('a kill', takenOverAfter('SIGKILL'))],
+    ['resumes at its restart', killWithPayouts],
     [
-      'its standby resumes it',
-      goesOn('a kill and a restart', (_, { pid }) => process.kill(pid, 'SIGKILL')),
-      goesOn('a kill behind one address', (_, { pid }) => process.kill(pid, 'SIGKILL'), PROXY),
+      'a sibling resumes it from disk',
+      goesOn('a kill', takenOverAfter('SIGKILL')),
+      { ...killWithPayouts, ...POSTGRES },
     ],
+    ['its standby resumes it', killWithPayouts, goesOn('a kill behind one address', killOne, PROXY)],
   ],
   [
     'all are killed, even while rooms resume',
-    ['resumes', goesOn('two kills', killAllTwice)],
-    ['resumes', goesOn('two kills', killAllTwice)],
-    ['resumes', goesOn('two kills', killAllTwice)],
+    ['resumes', goesOn('two kills', killAllTwice, POSTGRES)],
+    ['resumes', goesOn('two kills with payouts in flight', withPayoutsInFlight(killAllTwice))],
+    ['resumes', goesOn('two kills with payouts in flight', withPayoutsInFlight(killAllTwice))],
   ],
   [
     'a process stalls',
@@ -252,14 +250,14 @@ export const TABLE = [
   [
     'a drain runs out of time',
     // A drain would outlast the test.
-    ['does not drain', goesOn('a stop', restartAll, { flags: ['--drain-ms=600000'] })],
+    ['does not drain', goesOn('a stop', (deployment) => deployment.restart(), { flags: ['--drain-ms=600000'] })],
     ['a sibling resumes it', goesOn('a short drain', takenOverAfter('SIGTERM'), SHORT_DRAIN)],
     ['its standby resumes it', goesOn('a short drain', takenOverAfter('SIGTERM'), SHORT_DRAIN)],
   ],
   ['a tick throws', ['continues without that call', aThrow], ['the same', aThrow], ['the same', aThrow]],
   [
     'a release keeps throwing or crashing',
-    ['waits for the rollback', ...badReleases('restart')],
+    ['waits for the rollback', ...badReleases('restart'), sameCodeThrows],
     ['the same', ...badReleases('roll')],
     ['the same', ...badReleases('roll')],
   ],
@@ -287,7 +285,7 @@ export const TABLE = [
   ],
   [
     'a power cut, or a restored backup',
-    ['is set back, or reverts if it no longer fits the saves', powerCut, restoredBackup],
+    ['is set back, or reverts if it no longer fits the saves', powerCut, restoredBackup, olderVolume],
     ['the same', powerCut, restoredBackup],
     ['the same', powerCut, restoredBackup],
   ],

@@ -4,7 +4,7 @@
  */
 import { defineCharacter, defineGame, defineRules, int, NetError, request, text } from 'tickmesh'
 
-/** What is wrong with this release. For a deploy, the test edits this line and builds again. */
+/** What is wrong with this release. For a deploy, builds.ts edits this line and builds again. */
 const mistake = process.env.MISTAKE ?? 'none'
 export const GOLD = { first: 100, deposit: 7, toll: 3, sword: 10 }
 const bag = defineCharacter({ initial: { gold: GOLD.first, swords: 0 } })

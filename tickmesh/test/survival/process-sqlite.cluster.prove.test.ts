@@ -1,3 +1,0 @@
-import { survivalSuite } from './survival-suite.ts'
-
-survivalSuite('one process', 'SQLite')

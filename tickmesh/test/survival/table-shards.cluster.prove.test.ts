@@ -1,4 +1,0 @@
-import { SHARDS } from './documented-set-ups.ts'
-import { tableSuite } from './table-suite.ts'
-
-tableSuite(SHARDS)
