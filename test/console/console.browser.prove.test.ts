@@ -1,4 +1,4 @@
-/** One task on one starter. console.browser.prove.test.ts has all the others. */
+/** One task on one starter. console.cluster.browser.release.test.ts has all the others. */
 import { expect, it } from 'vitest'
 import { ConsoleRig, SHOWN_NAME, TOKENS } from './rig.ts'
 

@@ -170,7 +170,8 @@ export class ConsoleRig {
       '--host=127.0.0.1',
       `--console-change-tokens=ann:${TOKENS.change}`,
       `--console-read-tokens=bob:${TOKENS.read}`,
-      ...(this.way.startsWith('two shards') ? ['--shards=2'] : []),
+      // A live migration would empty the replay buffer that a test looks at.
+      ...(this.way.startsWith('two shards') ? ['--shards=2', '--no-rebalance'] : []),
     )
     this.#parts.command = command
     const [, page = ''] = await command.prints(/The game is at (\S+)/)

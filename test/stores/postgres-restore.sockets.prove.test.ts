@@ -138,7 +138,9 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
 
   it('a server without players keeps no connection, and knows a ban at the first join after a restart', async () => {
     const url = await POSTGRES.create()
-    const { visit, get } = await savingServer(url, { lobby: true, roomIdleMs: 600_000 })
+    // By default, a join waits only 4 s for the bans. On a busy machine, PostgreSQL takes longer to recover.
+    const limits = { handshakeMs: 60_000 }
+    const { visit, get } = await savingServer(url, { lobby: true, roomIdleMs: 600_000, limits })
     await (await visit('ann')).leave()
     const sessions = () => postgres.sql(`SELECT 1 FROM pg_stat_activity WHERE datname = '${nameOf(url)}'`)
     await vi.waitFor(

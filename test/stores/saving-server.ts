@@ -30,7 +30,7 @@ export async function savingServer(database: string, more: ServeOptions = {}) {
       return page
     },
     async visit(auth: string, name = '') {
-      const page = await join(game, server.url, { auth, options: { name } })
+      const page = await join(game, server.url, { auth, options: { name }, timeoutMs: 90_000 })
       onTestFinished(() => page.leave())
       await server.rooms.get('main')?.save()
       return page

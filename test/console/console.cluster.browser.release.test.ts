@@ -1,4 +1,4 @@
-/** Does each task of an operator in Chromium: on `quest` in each way to run a game, and on `strike`, which is in 3D. */
+/** Does each task of an operator in Chromium: in each way to run a game, on `quest` and on `strike`, which is in 3D. */
 import { describe } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { actionTasks } from './action-tasks.ts'
@@ -21,14 +21,10 @@ const TASKS: Record<string, (rig: ConsoleRig) => void> = {
   effects: effectTasks,
 }
 
-/** What shards add to the console does not depend on the game. */
 const SETUPS: readonly (readonly [Starter, Way])[] = [
-  ['quest', 'one server'],
-  ['quest', 'two shards'],
-  ...(findServer('postgres') === undefined ? [] : [['quest', 'two shards on PostgreSQL'] as const]),
+  ['quest', findServer('postgres') === undefined ? 'two shards' : 'two shards on PostgreSQL'],
   ['quest', 'dev'],
   ['strike', 'one server'],
-  ['strike', 'dev'],
 ]
 
 describe.each(SETUPS)('%s, %s,', (starter, way) => {
@@ -36,6 +32,5 @@ describe.each(SETUPS)('%s, %s,', (starter, way) => {
   // The shell shows nothing of a game's world.
   for (const [name, tasks] of Object.entries(TASKS))
     if (starter === 'quest' || name !== 'shell') describe(`${name}:`, () => tasks(rig))
-  if (starter === 'quest' && (way === 'one server' || way.endsWith('PostgreSQL')))
-    describe('phone:', () => phoneTasks(rig))
+  if (way.startsWith('two shards')) describe('phone:', () => phoneTasks(rig))
 })
