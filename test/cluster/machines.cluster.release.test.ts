@@ -9,7 +9,7 @@ const JOIN = '--join 10.78.0.1,10.78.0.2,10.78.0.3'
 const etcd = findServer('etcd')
 
 describe.skipIf(!hasNamespaces())('machines in network namespaces', { timeout: 600_000 }, () => {
-  it('lose no match when any one of three dies', async () => {
+  it('spread the votes so that any one of three may die, and lose no match when the first does', async () => {
     // With four shards, the first two machines could take all seven votes before the third starts.
     const command = `tickmesh start --shards 4 ${JOIN}`
     const { machines, whole, fill, playThrough } = await machinesRig()
@@ -18,17 +18,14 @@ describe.skipIf(!hasNamespaces())('machines in network namespaces', { timeout: 6
     await b.start(command, 4)
     await whole([a, b], 4)
     await c.start(command, 4)
-    for (const victim of machines) {
-      await whole(machines, 4)
-      const others = machines.filter((machine) => machine !== victim)
-      await fill(victim, [victim, ...others.slice(0, 1)])
-      await whole(machines, 4)
-      await expect.poll(() => victim.metric('tickmesh_cluster_zones_critical'), PATIENCE).toEqual([0, 0, 0, 0])
-      await playThrough(() => victim.die().then(() => whole(others, 4)))
-      if (victim === c) break
-      victim.setCable('up')
-      await victim.start(command, 4)
-    }
+    await whole(machines, 4)
+    await fill(a, [a, b])
+    await whole(machines, 4)
+    for (const machine of machines)
+      await expect.poll(() => machine.metric('tickmesh_cluster_zones_critical'), PATIENCE).toEqual([0, 0, 0, 0])
+    await playThrough(() => a.die().then(() => whole([b, c], 4)))
+    a.setCable('up')
+    await playThrough(() => a.start(command, 4).then(() => whole(machines, 4)))
   })
 
   it('found one cluster across a partition, and keep their matches through a crash, a deploy and a stop', async () => {

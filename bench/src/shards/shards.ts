@@ -2,7 +2,7 @@
  * A cluster of real shards on this machine, each in its own process, for tests and benches.
  *
  * A new test needs a program that calls `await serveShard(game, rules)`, such as test/cluster/duel-process.ts. Name the
- * test `*.sockets.prove.test.ts`, and write:
+ * test `*.cluster.prove.test.ts`, and write:
  *
  *     const shards = new Shards(new URL('./duel-process.ts', import.meta.url))
  *     onTestFinished(() => shards.end())

@@ -1,17 +1,13 @@
-/**
- * A small game with all kinds of state that must survive the loss of a shard: presses, messages, named timers and
- * effects.
- */
+/** A small game with presses, interest and effects, which must survive the loss of a shard. */
 import type { Effect, Rules } from '@tickmesh/server'
 import { axis, defineGame, fixed, int, press } from '@tickmesh/shared'
 import type { ShapeOf } from '@tickmesh/shared/internal'
 
-/** If `on` is true, the game is not deterministic: its steps depend on the process that computes them. */
-export const chance = { on: false, drawn: 0 }
+let drawn = 0
 
+/** The game is not deterministic: this depends on the process that computes it. */
 function draw(): number {
-  chance.drawn++
-  return chance.on ? (globalThis.process.pid + chance.drawn) % 1_000 : 0
+  return (globalThis.process.pid + ++drawn) % 1_000
 }
 
 export const relay = defineGame({
@@ -21,8 +17,7 @@ export const relay = defineGame({
   maxPlayers: 4,
   input: { move: axis(), fire: press() },
   commands: { shot: { seat: int(0, 4), number: int(0, 100_000) } },
-  messages: { toServer: { say: { n: int(0, 100_000) } } },
-  attributes: { room: { said: 0, rung: 0, restored: 0 } },
+  attributes: { room: { restored: 0 } },
   entities: {
     walker: {
       max: 4,
@@ -41,33 +36,18 @@ export const relay = defineGame({
 })
 export type Relay = ShapeOf<typeof relay>
 
-export interface RelayOptions {
-  /** True to send each player only the entities near it. */
-  readonly interest?: boolean
-  readonly effect?: (effect: Effect) => void
-}
-
-export function relayRules({ interest = false, effect = () => {} }: RelayOptions): Rules<Relay> {
+export function relayRules(effect: (effect: Effect) => void): Rules<Relay> {
   return {
-    onCreate(room) {
-      room.scheduleEvery('bell', 200)
-    },
     onJoin(room, player) {
       room.spawn('walker', { owner: player.seat, x: 0 })
     },
     onRestore(room) {
       room.setAttributes({ restored: room.attributes.restored + 1 })
     },
-    timers: {
-      bell: (room) => room.setAttributes({ rung: room.attributes.rung + 1 }),
-    },
-    messages: {
-      say: (room) => room.setAttributes({ said: room.attributes.said + 1 }),
-    },
     commands: {
       shot: (room, { seat, number }) => room.effect('shot', { seat, number }),
     },
     effects: { shot: effect },
-    ...(interest ? { interest: { grid: { x: 'x', y: 'y', radius: 500 } } } : {}),
+    interest: { grid: { x: 'x', y: 'y', radius: 500 } },
   }
 }

@@ -1,11 +1,8 @@
 /** A shard process that runs the game `relay`. */
-import { serveShard, tell, variantOfGame } from '../../../bench/src/shards/serve-shard.ts'
-import { chance, relay, relayRules } from './game.ts'
+import { serveShard, tell } from '../../../bench/src/shards/serve-shard.ts'
+import { relay, relayRules } from './game.ts'
 
-const variant = variantOfGame<{ chance?: boolean; interest?: boolean }>()
-chance.on = variant.chance === true
-
-const rules = relayRules({ interest: variant.interest === true, effect: ({ id }) => tell('effect', { message: id }) })
+const rules = relayRules(({ id }) => tell('effect', { message: id }))
 await serveShard(relay, rules, {
   spectators: {},
   graceMs: 20_000,

@@ -2,7 +2,7 @@
  * Shard processes with the game `relay`, and SDK players in the test's own process. Each shard keeps its ports and its
  * data folder over restarts, so the cluster can come back after all its shards were killed.
  */
-import { mkdtempSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join as pathOf } from 'node:path'
 import { type JoinOptions, join, type Room, spectate } from '@tickmesh/client'
@@ -10,16 +10,11 @@ import { onTestFinished } from 'vitest'
 import type { Shard } from '../../../bench/src/shards/shard.ts'
 import type { ShardOptions } from '../../../bench/src/shards/shard-messages.ts'
 import { Shards } from '../../../bench/src/shards/shards.ts'
-import { eventually } from '../../../scripts/rigs/eventually.ts'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { type Relay, relay } from './game.ts'
 
 interface RelayOptions extends ShardOptions {
   readonly names?: readonly string[]
-  /** Whether the shards save their rooms to disk. */
-  readonly journals?: boolean
-  /** Whether each shard says that it has another build of the game. */
-  readonly buildsDiffer?: boolean
 }
 
 export class RelayShards extends Shards {
@@ -28,18 +23,13 @@ export class RelayShards extends Shards {
   readonly #rooms: Room<Relay>[] = []
 
   /** Shards, players and files end with the test. */
-  static async start({ names = ['a', 'b', 'c'], journals, buildsDiffer, ...options }: RelayOptions = {}) {
+  static async start({ names = ['a', 'b', 'c'], ...options }: RelayOptions = {}) {
     const shards = new RelayShards(new URL('./relay-process.ts', import.meta.url), options)
     onTestFinished(() => shards.end())
     const ports = await Promise.all(names.map(async (name) => ({ name, port: await freePort() })))
     for (const { name, port } of ports) {
-      const standby = {
-        ...options.cluster?.standby,
-        ...(journals && { journalDir: shards.#journals(name) }),
-        ...(buildsDiffer && { build: name }),
-      }
       const join = ports.flatMap((other) => (other.name === name ? [] : `127.0.0.1:${other.port}`))
-      const cluster = { port, found: names, join, dataDir: pathOf(shards.#dir, name), standby }
+      const cluster = { port, found: names, join, dataDir: pathOf(shards.#dir, name) }
       shards.#own.set(name, { port: await freePort(), cluster })
     }
     await shards.start(names)
@@ -54,20 +44,6 @@ export class RelayShards extends Shards {
 
   override spawn(name: string): Shard {
     return super.spawn(name, this.#own.get(name))
-  }
-
-  /** Returns the path of the room's journal on a shard. */
-  journal({ name }: Shard, room: string): string {
-    return pathOf(this.#journals(name), `${room}.journal`)
-  }
-
-  /** Waits until the room's journal is up to date. A write may have begun before this call, so it waits for two. */
-  async written(room: string): Promise<void> {
-    const file = this.journal(this.owner(room), room)
-    for (let times = 0; times < 2; times++) {
-      const { mtimeMs } = statSync(file)
-      await eventually('its journal to be written', () => statSync(file).mtimeMs > mtimeMs)
-    }
   }
 
   async join(room: string, url = this.living[0]?.status.url ?? '', options: JoinOptions<Relay> = {}) {
@@ -94,9 +70,5 @@ export class RelayShards extends Shards {
     await Promise.all(this.#rooms.map((room) => room.leave().catch(() => {})))
     await super.end()
     rmSync(this.#dir, { recursive: true, force: true })
-  }
-
-  #journals(name: string): string {
-    return pathOf(this.#dir, name, 'matches')
   }
 }

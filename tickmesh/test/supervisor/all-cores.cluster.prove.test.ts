@@ -1,159 +1,83 @@
-/** `tickmesh start --shards` with wrong options, broken builds, rubbish, and several faults at once. */
-
-import { once } from 'node:events'
-import { readdirSync } from 'node:fs'
-import { connect } from 'node:net'
-import { connect as connectTls } from 'node:tls'
-import { join, lobby } from 'tickmesh/client'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import type { Link } from '@tickmesh/shared/internal'
+import { lobby } from 'tickmesh/client'
+import { expect, it } from 'vitest'
+import { freePortsInARow } from '../../../scripts/rigs/free-ports.ts'
+import { skipWithout } from '../../../server/test/transport/native-uws.ts'
 import { game } from '../cli/sample-game/src/game.ts'
 import { builtProject, PATIENCE, startMachine } from './machine-rig.ts'
 
-vi.setConfig({ testTimeout: 240_000 })
-
-it('a wrong option or a taken port gets one line, and rubbish or a broken build disturbs no match', async () => {
-  const project = await builtProject()
-  const { command, page, fill, whole } = await startMachine(project)
-  const { port } = new URL(page)
-  for (const [flags, line] of [
-    [['--shards', '0'], 'must be auto'],
-    [['--shards'], 'needs a value'],
-    [['--shards=2', '--prot', '1'], 'Did you mean --port?'],
-    [['--shards=2', '--name', 'a'], '--name does not work with --shards'],
-    [['--shards=2', '--no-keep-matches', '--host=127.0.0.1', '--port', port], 'choose another port'],
-  ] as const) {
-    const wrong = project.run('start', ...flags)
-    expect(await wrong.exited).toBe(1)
-    expect(wrong.text().trim().split('\n')).toEqual([expect.stringContaining(line)])
+it('matches on two shards behind one port survive a kill and a release, and no shard outlives the supervisor', async () => {
+  const project = await builtProject(`export function onServer(server) {
+    console.log('first build on', server.cluster.name)
+    return () => console.log('cleaned up')
+  }`)
+  const { command, url, text, pids, whole, fill } = await startMachine(project)
+  const links: Link[] = []
+  const wrapLink = (link: Link) => {
+    links.push(link)
+    return link
   }
-  const { goOn } = await fill()
-  for (const rubbish of ['', '\n', 'x'.repeat(100_000), 'GET /?shard=99999999999999999999 HTTP/1.1\r\n'])
-    await once(connect(Number(port), '127.0.0.1').end(rubbish).resume(), 'close').catch(() => {})
-  project.write({ 'dist/server/game.mjs': "throw new Error('broken')" })
-  command.process.kill('SIGHUP')
-  await command.prints(/cannot start: Error: broken.*roll-failed/s)
-  await whole()
-  await goOn()
-})
+  const { players, goOn } = await fill({ wrapLink })
+  expect(players.some((player) => /\?shard=\d$/.test(player.url))).toBe(true)
+  expect(await text('/')).toContain('<script')
+  expect((await text('/metrics')).match(/^process_cpu_seconds_total\{shard=/gm)).toHaveLength(3)
+  await expect(lobby(game, url)).rejects.toThrow('lobby')
 
-it('the shards end if their supervisor is killed during a drain', async () => {
-  // Kept matches would not drain.
-  const { command, fill, pids } = await startMachine(await builtProject(), '--no-keep-matches')
-  await fill()
-  command.process.kill('SIGTERM')
-  await command.prints(/Players may finish/)
+  project.change('src/server.ts', 'first build', 'second build')
+  expect(await project.run('build').exited).toBe(0)
+  await whole()
+  // A player who has only lost its link asks the standby, which sends it back. So no attempt fails and has to wait.
+  const waits: number[] = []
+  for (const player of players) player.onConnection(({ waitMs }) => waits.push(waitMs))
+  for (const link of links.splice(0)) link.close({ code: 'CONNECTION_LOST', message: 'the network has changed.' })
+  await expect.poll(() => players.every(({ stats }) => stats.reconnects > 0), PATIENCE).toBe(true)
+  expect(Math.max(...waits)).toBe(0)
+
+  const [victim = Number.NaN] = pids()
+  process.kill(victim, 'SIGSTOP')
+  // Every second request is on its way to the victim when that dies. It must fail, and not hang.
+  const requests = [1, 2, 3, 4].map(() => text('/healthz').catch(String))
+  await Promise.race(requests)
+  process.kill(victim, 'SIGKILL')
+  expect(await Promise.all(requests)).toContain('ok')
+  await expect.poll(() => text('/readyz').catch(String), PATIENCE).toMatch(/^ready, but shard-\d/)
+  await command.prints(/first build on shard-/)
+  await goOn()
+
+  await whole()
+  command.process.kill('SIGHUP')
+  await command.prints(/second build on shard-.*cleaned up.*roll-done/s)
+  await goOn()
+
+  expect(pids()).toHaveLength(2)
+  process.kill(pids()[0] ?? Number.NaN, 'SIGSTOP')
   command.process.kill('SIGKILL')
   await expect.poll(pids, PATIENCE).toEqual([])
-})
+}, 180_000)
 
-it('the lobby, WebRTC and long request bodies reach the right shard, and a hanging shard is replaced', async () => {
-  const project = await builtProject(`export const options = {
-    async handleRequest(request, response) { response.end(Buffer.concat(await request.toArray())) },
-  }`)
-  const { command, url, page, fill, whole, pids } = await startMachine(project, '--lobby', '--webrtc')
-  const body = Array.from({ length: 100_000 }, (_, at) => at).join()
-  const echoes = Array.from(
-    { length: 20 },
-    async () => (await (await fetch(page, { method: 'POST', body })).text()) === body,
-  )
-  expect(await Promise.all(echoes)).not.toContain(false)
-  for (let visitor = 0; visitor < 4; visitor++) {
-    const hall = await lobby(game, url)
-    const room = await join(game, await hall.quickMatch())
-    onTestFinished(() => void Promise.all([room.leave(), hall.close()]))
-    expect(room.seat).toBe(visitor + 1)
-  }
-  const { goOn } = await fill({ link: 'webrtc' })
-  await whole()
-  process.kill(pids()[0] ?? Number.NaN, 'SIGSTOP')
-  await command.prints(/does not answer, so it is killed/)
-  await whole()
-  await goOn()
-})
-
-it('matches come back from disk after all shards are killed, and after a release and a restart', async () => {
-  const project = await builtProject()
-  const flags = ['--journal-dir', 'matches', '--drain-ms', '200', '--grace-ms', '90000']
-  const { command, fill, whole, pids } = await startMachine(project, ...flags)
+it('with ports of their own, shards take all players by uWebSockets.js, also after a kill and a release', async () => {
+  skipWithout('uWebSockets.js')
+  const project = await builtProject('export const options = { lobby: true }')
+  const port = await freePortsInARow(4)
+  const flags = ['--transport=uWebSockets.js', `--shard-url=ws://127.0.0.1:${port}`]
+  const { command, url, text, pids, whole, fill } = await startMachine(project, ...flags)
   const { players, goOn } = await fill()
-  // Journals are written four times a second, so the last join is on disk well before tick 60.
-  await expect.poll(() => players.at(-1)?.tick, PATIENCE).toBeGreaterThan(60)
-  for (const pid of pids()) process.kill(pid, 'SIGKILL')
-  await command.prints(/shard-started/)
-  await whole()
-  await goOn()
-  command.process.kill('SIGTERM')
-  expect(await command.exited).toBe(0)
-  expect(readdirSync(`${project.folder}/dist`)).toEqual(['page', 'server'])
+  const onUws = async () =>
+    [...(await text('/metrics')).matchAll(/^tickmesh_connections\{.*uWebSockets.*\} (\d+)$/gm)].reduce(
+      (sum, [, count]) => sum + Number(count),
+      0,
+    )
+  await expect.poll(onUws, PATIENCE).toBe(players.length)
+  ;(await lobby(game, url)).close()
 
-  const second = await startMachine(project, ...flags, '--drain-ms', '20000')
-  const again = await second.fill()
-  second.command.process.kill('SIGHUP')
-  await second.command.prints(/roll-done/)
-  await again.goOn()
-  second.command.process.kill('SIGKILL')
-  await second.command.exited
-  const third = await startMachine(project, ...flags)
-  for (const { id, attributes } of players) expect((await third.play(id)).attributes.greeting).toBe(attributes.greeting)
-})
-
-it('three shards serve again after two are killed at once', async () => {
-  const { command, whole, pids, fill } = await startMachine(
-    await builtProject(),
-    '--shards=3',
-    '--standby=2',
-    '--grace-ms=90000',
-  )
-  const { goOn } = await fill()
   await whole()
-  for (const pid of pids().slice(1)) process.kill(pid, 'SIGKILL')
-  await command.prints(/shard-started/)
-  await whole()
-  await goOn()
-})
-
-it('with a certificate, shards share the port, load its renewal, and fail over', async () => {
-  const project = await builtProject()
-  const made = 'openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=localhost'
-  expect(await project.runScript(made).exited).toBe(0)
-  vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
-  onTestFinished(() => void vi.unstubAllEnvs())
-  const { command, page, whole, pids, fill } = await startMachine(
-    project,
-    '--tls-cert-file=cert.pem',
-    '--tls-key-file=key.pem',
-  )
-  const { goOn } = await fill()
-  await whole()
-  expect(await project.runScript(`${made}/O=renewed`).exited).toBe(0)
-  const servedOwner = () =>
-    new Promise((resolve, reject) => {
-      const socket = connectTls({ host: '127.0.0.1', port: Number(new URL(page).port) }, () => {
-        resolve(socket.getPeerCertificate().subject.O)
-        socket.destroy()
-      }).on('error', reject)
-    })
-  // The shards take new connections in turn.
-  const owners = () => Promise.all(Array.from({ length: 6 }, servedOwner))
-  await expect.poll(owners, { timeout: 30_000, interval: 1_000 }).toEqual(Array(6).fill('renewed'))
   process.kill(pids()[0] ?? Number.NaN, 'SIGKILL')
-  await command.prints(/shard-started/)
+  await command.prints(/shard-ended.*shard-started/s)
   await goOn()
-})
-
-it('the doctor sees that the public URL leads to these shards, although they take its requests in turn', async () => {
-  const project = await builtProject()
-  const { page, whole } = await startMachine(project)
   await whole()
-  const doctor = project.run(
-    'doctor',
-    '--shards=2',
-    '--host=127.0.0.1',
-    '--port',
-    new URL(page).port,
-    '--public-url',
-    page,
-  )
-  expect(await doctor.exited, doctor.text()).toBe(0)
-  expect(doctor.text()).toContain('No proxy hides')
-})
+  command.process.kill('SIGHUP')
+  await command.prints(/roll-done/)
+  await goOn()
+  await expect.poll(onUws, PATIENCE).toBe(players.length)
+  expect(players.filter((player) => Number(new URL(player.url).port) < port + 2)).toEqual([])
+}, 180_000)

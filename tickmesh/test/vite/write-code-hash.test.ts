@@ -1,4 +1,4 @@
-/** How a built server knows whether its code has changed. The survival suite tests what it does then. */
+/** How a built server knows whether its code has changed. The survival table tests what it does then. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'

@@ -2,6 +2,7 @@
  * Tests players who reach a cluster only through one public address, as behind a load balancer, while shards freeze,
  * move rooms and die.
  */
+import http from 'node:http'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Shard } from '../../bench/src/shards/shard.ts'
@@ -14,23 +15,21 @@ const REPORTED = { isReported: true }
 const SOON_MS = 5_000
 const MOVE_MS = 2_000
 
-/**
- * Simulates a firewall: players can reach only the port `open`. All their other connections go to the port `wall`,
- * which accepts them but never answers.
- */
-const ways = vi.hoisted(() => ({ open: 0, wall: 0, walled: [] as string[] }))
-
-vi.mock('ws', async (original) => {
-  const ws = await original<typeof import('ws')>()
-  class WebSocket extends ws.WebSocket {
-    constructor(url: string, ...rest: never[]) {
-      const isOpen = new URL(url).port === String(ways.open)
-      if (!isOpen) ways.walled.push(url)
-      super(isOpen ? url : `ws://127.0.0.1:${ways.wall}`, ...rest)
-    }
-  }
-  return { ...ws, WebSocket, default: WebSocket }
-})
+/** Simulates a firewall: players can reach only the port `open`. Returns the other ports that they dial, which never answer. */
+async function firewall(open: number): Promise<unknown[]> {
+  const wall = await listening(() => {})
+  const walled: unknown[] = []
+  // The package `ws` opens each WebSocket with this function.
+  const { request } = http
+  const opening = vi.spyOn(http, 'request').mockImplementation((given) => {
+    const options = given as http.RequestOptions
+    if (Number(options.port) === open) return request(options)
+    walled.push(options.port)
+    return request({ ...options, port: wall })
+  })
+  onTestFinished(() => opening.mockRestore())
+  return walled
+}
 
 async function listening(take: (socket: Socket) => void): Promise<number> {
   const sockets = new Set<Socket>()
@@ -64,15 +63,15 @@ class Balancer {
 }
 
 // Shards that announce the same URL also pass players on if nobody has set `ingress`.
-it.each([{ ingress: 'proxy' as const }, {}])(
-  'players behind a proxying shard play on when the owner freezes, the match moves and the proxy dies, and dial only the public address (%o)',
-  async (ingress) => {
+it(
+  'players behind a proxying shard play on when the owner freezes, the match moves and the proxy dies, and dial only the public address',
+  async () => {
     const balancer = new Balancer()
-    ways.open = await listening((socket) => balancer.take(socket))
-    ways.wall = await listening(() => {})
+    const port = await listening((socket) => balancer.take(socket))
+    const walled = await firewall(port)
     // Shards cannot tell each other apart by this URL, and would reach any of them there.
-    const url = `ws://127.0.0.1:${ways.open}`
-    const cluster = await RelayShards.start({ cluster: { ...ingress, url } })
+    const url = `ws://127.0.0.1:${port}`
+    const cluster = await RelayShards.start({ cluster: { url } })
     await cluster.named('a').create('den')
     await cluster.settled(['den'])
     // Players connect through the shard that neither runs the room nor has a copy of it.
@@ -103,7 +102,8 @@ it.each([{ ingress: 'proxy' as const }, {}])(
     await shoots(player, 4)
     await eventually('it to play on', () => isPlaying(player))
     expect(why).toEqual([])
-    expect(ways.walled).toEqual([])
+    expect(http.request).toHaveBeenCalled()
+    expect(walled).toEqual([])
   },
   SLOW,
 )

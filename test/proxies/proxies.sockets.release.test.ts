@@ -1,4 +1,4 @@
-/** Plays through real proxies, started by the configurations in docs/operations/proxies.md, on both WebSocket libraries. */
+/** Plays through real proxies, started by the configurations in docs/operations/proxies.md. */
 import https from 'node:https'
 import { join, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
@@ -6,7 +6,6 @@ import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vites
 import { findServer } from '../../scripts/install/servers.mjs'
 import { eventually } from '../../scripts/rigs/eventually.ts'
 import { freePorts } from '../../scripts/rigs/free-ports.ts'
-import { rounds } from '../../scripts/rigs/rounds.ts'
 import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
 import { type Crowd, crowd, crowdRules } from './crowd.ts'
 import { blockOf, Certificate, type ProxyProgram, RealProxy } from './real-proxy.ts'
@@ -69,12 +68,10 @@ function pageOf(build: string): NonNullable<ServeOptions['handleRequest']> {
 class Service {
   readonly shards: (Server<Crowd> | undefined)[] = []
   readonly #ports: readonly number[]
-  readonly #transport: ServeOptions['transport']
   readonly proxy: RealProxy
 
-  constructor(program: ProxyProgram, transport: ServeOptions['transport'], [port = 0, ...ports]: readonly number[]) {
+  constructor(program: ProxyProgram, [port = 0, ...ports]: readonly number[]) {
     this.#ports = ports
-    this.#transport = transport
     this.proxy = new RealProxy(
       program,
       certificate.dir,
@@ -93,7 +90,6 @@ class Service {
     this.shards[n] = await serve(crowd, crowdRules, {
       host,
       port: this.#ports[n] ?? 0,
-      transport: this.#transport ?? 'auto',
       log: () => {},
       development: false,
       trustedProxies: ['loopback'],
@@ -144,15 +140,11 @@ async function isReady(port: number): Promise<boolean> {
   return (await get(port, '/boats/readyz')).status === 200
 }
 
-const programs = ['nginx', 'haproxy', 'caddy'] as const
-const libraries = ['ws', 'uWebSockets.js'] as const
-const setups = programs.flatMap((program) => libraries.map((library) => ({ program, library })))
-
-describe.each(setups.slice(0, rounds(1, setups.length)))('behind $program, with $library', ({ program, library }) => {
+describe.each(['nginx', 'haproxy', 'caddy'] as const)('behind %s', (program) => {
   beforeEach(({ skip }) => skip(findServer(program) === undefined, `there is no ${program}`))
   shareUntilFailure(
     async () => {
-      service = new Service(program, library, await freePorts(4))
+      service = new Service(program, await freePorts(4))
       for (const n of [0, 1, 2]) await service.start(n)
       await service.settled()
       await service.proxy.ready(() => isReady(service.proxy.port))

@@ -1,20 +1,39 @@
 /** Drains, kills and freezes real shards while SDK bots play arena matches on them. */
 import { expect, it } from 'vitest'
 import { type Fault, loseShard } from '../../bench/src/failover/kill-shard.ts'
+import { ArenaShards } from '../../bench/src/shards/arena-shards.ts'
+import type { Account, MatchPlayers } from '../../bench/src/shards/match-players.ts'
 import type { Shard } from '../../bench/src/shards/shard.ts'
-import {
-  BOTS,
-  expectInputsAccountedFor,
-  expectUndisturbed,
-  MATCHES,
-  players,
-  restart,
-  SLOW,
-  shards,
-  shareMatches,
-} from './arena-matches.ts'
+import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
 
-shareMatches()
+const MATCHES = ['den', 'pit']
+const BOTS = 3
+const SLOW = 90_000
+
+let shards: ArenaShards
+let players: MatchPlayers
+
+shareUntilFailure(
+  async () => {
+    shards = new ArenaShards()
+    players = await shards.play(['a', 'b', 'c'], { rooms: MATCHES, bots: BOTS, processes: 1, seed: 1 })
+    await shards.settled(MATCHES)
+  },
+  () => shards.end(),
+  SLOW,
+)
+
+/**
+ * Checks that every bot has its seat, and that no input was applied twice or lost unreported. In real time, a stall can
+ * lose a press: the client drops it, or the server refuses it as late, and `room.stats` says so.
+ */
+async function expectInputsAccountedFor(): Promise<Account> {
+  await shards.settled(MATCHES)
+  const account = await players.account(shards)
+  expect(account).toMatchObject({ inputsUnexplained: 0, inputsTwice: 0, unseated: 0 })
+  expect(account.presses).toBeGreaterThan(BOTS)
+  return account
+}
 
 /**
  * Kills or freezes a shard that runs a match. All its players must continue the match on another shard, and no tick
@@ -57,8 +76,11 @@ it(
       return links
     }
     await expect.poll(goneOn, { timeout: 10_000 }).toEqual(Array.from({ length: BOTS }, () => false))
-    await restart(target)
-    await expectUndisturbed()
+    expect(await target.drain()).toEqual({ code: 0, signal: null })
+    await shards.settled(MATCHES)
+    await shards.add(target.name)
+    await expectInputsAccountedFor()
+    for (const bot of await players.tallies()) expect(bot).toMatchObject({ open: true, losses: [], why: '' })
   },
   SLOW,
 )

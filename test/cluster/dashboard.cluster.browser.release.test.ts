@@ -6,9 +6,9 @@ import { mkdirSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../scripts/rigs/launch-chromium.ts'
-import { walkers } from '../../server/test/test-game.ts'
-import { Player } from './processes/player.ts'
-import { roomOn, walkersShards } from './processes/walkers-shards.ts'
+import { RelayShards } from './outlive/relay-shards.ts'
+import { roomOn } from './outlive/room-on.ts'
+import { isPlaying } from './outlive/shots.ts'
 
 const output = new URL('../../test-output/', import.meta.url)
 const PATIENCE = { timeout: 20_000 }
@@ -25,12 +25,11 @@ it('shows live that a shard is killed, that its room continues elsewhere, that i
   mkdirSync(output, { recursive: true })
   const browser = await launchChromium()
   onTestFinished(() => browser.close())
-  const shards = walkersShards({ cluster: { dashboard: true }, ops: { trustLoopback: true } })
-  await shards.start(['a', 'b', 'c'])
+  const shards = await RelayShards.start({ cluster: { dashboard: true }, ops: { trustLoopback: true } })
   const [a, b, c] = [shards.named('a'), shards.named('b'), shards.named('c')]
-  const room = await roomOn(shards, c, 'den')
+  const room = await roomOn(shards, c)
   // Rooms in which nobody has played end soon, so this one needs a player.
-  const player = await Player.join(walkers, c.status.url, { room })
+  const player = await shards.join(room, a.status.url)
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
   const problems: string[] = []
   page.on('pageerror', (error) => problems.push(error.message))
@@ -70,5 +69,6 @@ it('shows live that a shard is killed, that its room continues elsewhere, that i
   await keep(page, 'frozen')
   for (const shard of [b, shards.named('c')]) shard.wake()
   await expect.poll(() => badges.textContent(), PATIENCE).not.toContain('no lease')
-  expect([problems, player.problem]).toEqual([[], undefined])
+  await expect.poll(() => isPlaying(player), PATIENCE).toBe(true)
+  expect(problems).toEqual([])
 })

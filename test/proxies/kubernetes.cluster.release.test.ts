@@ -5,10 +5,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import https from 'node:https'
 import { join as pathOf } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { join, type Room } from '@tickmesh/client'
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type ArenaShape, arena } from '../../examples/arena/src/game.ts'
 import { findServer } from '../../scripts/install/servers.mjs'
 import { eventually } from '../../scripts/rigs/eventually.ts'
@@ -21,17 +22,14 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const recipe = readFileSync(pathOf(root, 'deploy/kubernetes/tickmesh.yaml'), 'utf8')
 const START_MS = 120_000
 
-const browser = vi.hoisted(() => ({ ca: '' }))
+const browser = { ca: '' }
 
-vi.mock('ws', async (original) => {
-  const ws = await original<typeof import('ws')>()
-  class WebSocket extends ws.WebSocket {
-    constructor(url: string, protocols?: string[], options: object = {}) {
-      super(url, protocols, { ...options, ca: browser.ca, family: 4 })
-    }
-  }
-  return { ...ws, WebSocket, default: WebSocket }
-})
+// The package `ws` opens each secure WebSocket with this function.
+const { request } = https
+const opening = vi
+  .spyOn(https, 'request')
+  .mockImplementation((options) => request({ ...(options as https.RequestOptions), ca: browser.ca, family: 4 }))
+afterAll(() => opening.mockRestore())
 
 /** Returns what follows `name:` in the recipe. */
 function fieldOf(name: string): string {

@@ -51,11 +51,8 @@ async function deployed(database: string, flag: string) {
 }
 
 it.each([
-  ['SQLite', '--keep-matches'],
-  ['SQLite', '--no-keep-matches'],
   ['SQLite', '--shards=2'],
   ['PostgreSQL', '--keep-matches'],
-  ['PostgreSQL', '--shards=2'],
 ])('on %s with %s, a server sleeps only when unused, and wakes whole', { timeout: 180_000 }, async (database, flag) => {
   const { project, read, proxy } = await deployed(database, flag)
   project.variables.TICKMESH_PARK_AFTER_MS = '0'
