@@ -10,7 +10,7 @@ const NODE_ENTRY = /^\.\/(?:server|testing|vite)\b/
 const RULES_API = /^server\/dist\/(?:rules|room\/api\/[\w-]+|interest\/interest-api)\.d\.ts$/
 /** Types that TypeScript 5.0 lacks, or the `lib` of ES2020. */
 const TOO_NEW =
-  /\b(?:(?:Map|Set|Array|String)Iterator|IteratorObject|WeakRef|WeakKey|(?:Async)?Disposable|ErrorOptions)\b|\w+<ArrayBuffer(?:Like)?>(?<=(?:\dArray|View)<\w+>)/
+  /\b(?:(?:Map|Set|Array|String)Iterator|IteratorObject|WeakRef|WeakKey|(?:Async)?Disposable|ErrorOptions|PromiseWithResolvers)\b|\w+<ArrayBuffer(?:Like)?>(?<=(?:\dArray|View)<\w+>)/
 const IMPORT = /(?<=(?:\bfrom |\bimport\(|\bimport |<reference types=)['"])[^'"]+/g
 
 /**
