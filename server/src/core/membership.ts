@@ -80,23 +80,18 @@ const indexes = new WeakMap<readonly Member[], MemberIndex>()
 /** Up to this many members, a search is faster than an index. */
 const FEW_MEMBERS = 8
 
-function indexOf(members: readonly Member[]): MemberIndex {
-  let index = indexes.get(members)
-  if (index === undefined) {
-    index = { byId: new Map(members.map((member) => [member.life, member])), oldest: oldestIn(members) }
-    indexes.set(members, index)
-  }
-  return index
+function newIndex(members: readonly Member[]): MemberIndex {
+  return { byId: new Map(members.map((member) => [member.life, member])), oldest: oldestIn(members) }
 }
 
 export function memberOf({ members }: Membership, shardId: ShardId): Member | undefined {
-  if (members.length > FEW_MEMBERS) return indexOf(members).byId.get(shardId)
+  if (members.length > FEW_MEMBERS) return indexes.getOrInsertComputed(members, newIndex).byId.get(shardId)
   return members.find((member) => member.life === shardId)
 }
 
 /** The member that joined first, or the one of them with the lowest id. It runs tasks that only one shard may run. */
 export function oldestOf({ members }: Membership): Member | undefined {
-  return members.length > FEW_MEMBERS ? indexOf(members).oldest : oldestIn(members)
+  return members.length > FEW_MEMBERS ? indexes.getOrInsertComputed(members, newIndex).oldest : oldestIn(members)
 }
 
 function oldestIn(members: readonly Member[]): Member | undefined {

@@ -206,6 +206,6 @@ export async function searchAccounts(database: Requests, given: string, limit: n
   const orderOf = ({ by, name }: FoundAccount) => `${by} ${name.toLowerCase()}`
   const found = new Map<string, FoundAccount>()
   for (const one of answers.flat().sort((a, b) => (orderOf(a) < orderOf(b) ? -1 : Number(orderOf(a) > orderOf(b)))))
-    if (!found.has(one.account)) found.set(one.account, one)
+    found.getOrInsert(one.account, one)
   return { found: [...found.values()], isCut: answers.some((hits) => hits.length >= limit) }
 }

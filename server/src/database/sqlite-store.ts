@@ -133,11 +133,9 @@ export class SqliteStore implements Store {
   }
 
   #prepare(sql: string) {
-    const prepared = this.#prepared.get(sql) ?? {
+    return this.#prepared.getOrInsertComputed(sql, () => ({
       statement: this.#sqlite.prepare(translated(sql).replace(PARAMETER, '?')),
       names: [...sql.matchAll(PARAMETER)].map(([, name = '']) => name),
-    }
-    this.#prepared.set(sql, prepared)
-    return prepared
+    }))
   }
 }

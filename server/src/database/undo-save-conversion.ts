@@ -33,9 +33,7 @@ export async function* statesByRow(
     return
   }
   for (let from = world === undefined ? '' : WORLD_PREFIX; ;) {
-    const rows = new Map<string, EarlierState[]>()
-    for (const state of await database.request('earlierStates', { from, limit: PAGE_ROWS }))
-      rows.set(state.key, [...(rows.get(state.key) ?? []), state])
+    const rows = Map.groupBy(await database.request('earlierStates', { from, limit: PAGE_ROWS }), ({ key }) => key)
     for (const [key, states] of rows) {
       if (world === undefined || splitKey(key).id === world) yield states
       from = `${key}\x01`

@@ -27,8 +27,7 @@ const LEVELS = ['problem', 'warning', 'ok']
 
 /** Returns all findings, the worst first. */
 export async function examine(examined: Examined): Promise<readonly Finding[]> {
-  const findings: Finding[] = []
-  for await (const finding of runChecks(examined)) findings.push(finding)
+  const findings = await Array.fromAsync(runChecks(examined))
   // Without a public URL, the first of these says more.
   const hidden = findings.some(({ code }) => code === 'NO_PUBLIC_URL') ? 'WAY_UNCHECKED' : undefined
   return findings

@@ -4,7 +4,6 @@
  */
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import type { Socket } from 'node:net'
 import pTimeout from 'p-timeout'
 import { formatAddress } from '../cluster/gossip/addresses.ts'
 import { PacketCodec } from '../cluster/gossip/packet-codec.ts'
@@ -96,14 +95,9 @@ export async function probeSeed(address: ClusterAddress, keyring: Keyring): Prom
   if (target === undefined) return { kind: 'closed', reason: 'this is no address' }
   const streams = new StreamCodec()
   const request = streams.encode({ kind: 'pushPull', join: false, nodes: [], userState: NOTHING })
-  let socket: Socket | undefined
-  let reason = `no connection within ${TCP_MS / 1000} s`
-  const answer = await new Promise<unknown>((resolve) => {
-    socket = exchangeGossip(target, request, keyring, TCP_MS, (result, error = reason) => {
-      reason = error
-      resolve(result)
-    })
-  })
+  const { promise, resolve } = Promise.withResolvers<[answer: unknown, reason?: string | undefined]>()
+  const socket = exchangeGossip(target, request, keyring, TCP_MS, (...ended) => resolve(ended))
+  const [answer, reason = `no connection within ${TCP_MS / 1000} s`] = await promise
   if (socket?.closed === false) await once(socket, 'close')
   if (answer === 'closed') return { kind: 'closed', reason }
   if (!(answer instanceof Uint8Array)) return { kind: 'silent' }

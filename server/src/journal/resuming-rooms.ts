@@ -94,9 +94,7 @@ export class ResumingRooms {
 
   #run(work: IncrementalWork): Promise<void> {
     const start = () => new Promise<TimeSlicedJob<void>>((resolve) => this.#timeSlicedJobs.start(work, resolve))
-    const job = this.#jobs.get(work) ?? start().then(({ result }) => result())
-    this.#jobs.set(work, job)
-    return job
+    return this.#jobs.getOrInsertComputed(work, () => start().then(({ result }) => result()))
   }
 
   *#resumeQueued(): IncrementalWork {

@@ -37,12 +37,11 @@ export function packRooms(stopped: readonly StoppedRoom[]): string {
     return [end - bytes.length, end]
   }
   // Rooms with equal levels share the bytes.
-  const levels = new Map<Uint8Array | undefined, { readonly span: Span; readonly hash: number }>()
+  const levels = new Map<Uint8Array, { readonly span: Span; readonly hash: number }>()
   const listed = stopped.map((room): Listed => {
     const { id, journal } = room
     const { level: bytes } = journal.keyframe
-    if (bytes !== undefined && !levels.has(bytes)) levels.set(bytes, { span: add(bytes), hash: hashLevel(bytes) })
-    const level = levels.get(bytes)
+    const level = bytes && levels.getOrInsertComputed(bytes, () => ({ span: add(bytes), hash: hashLevel(bytes) }))
     try {
       const file = packStopped(room, level?.hash)
       return { id, file: add(file), level: level?.span }
@@ -63,12 +62,11 @@ export function unpackRooms(text: string): UnpackedRooms {
   const listed: Listed[] = JSON.parse(all.toString('utf8', 0, from))
   // Each file is copied, so that no room keeps the bytes of all others alive.
   const bytesAt = ([start, end]: Span) => new Uint8Array(all.subarray(from + start, from + end))
-  const levels = new Map<number | undefined, Uint8Array>()
+  const levels = new Map<number, Uint8Array>()
   for (const { id, file, level, problem = 'its stored state cannot be read' } of listed) {
     try {
-      if (level !== undefined && !levels.has(level[0])) levels.set(level[0], bytesAt(level))
       const bytes = file && bytesAt(file)
-      const read = bytes && readRestartFile(bytes, levels.get(level?.[0]))
+      const read = bytes && readRestartFile(bytes, level && levels.getOrInsertComputed(level[0], () => bytesAt(level)))
       if (read === undefined) unreadable.push({ id, problem })
       else rooms.push({ id, ...read, file: bytes })
     } catch (error) {

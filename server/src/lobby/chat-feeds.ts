@@ -27,8 +27,7 @@ export class ChatFeeds {
   listen(client: LobbyClient, channel: string, lobby: LobbyApi | undefined): void {
     if (client.channels.has(channel) || client.channels.size >= MAX_CHANNELS) return
     client.channels.add(channel)
-    const feed = this.feeds.get(channel) ?? { listeners: new Set(), told: new Set() }
-    this.feeds.set(channel, feed)
+    const feed = this.feeds.getOrInsert(channel, { listeners: new Set(), told: new Set() })
     this.reportChanges(channel, feed, lobby)
     feed.listeners.add(client)
     sendLines([client], channel, lobby?.lines(channel) ?? [])

@@ -46,10 +46,8 @@ export class ChatModeration {
   /** Resolves to the text to show, which is empty for a refused line. */
   async #ask(line: ChatRequest): Promise<string> {
     const { hook, timer, log } = this.#parts
-    let cancel = (): void => {}
-    const tooLate = new Promise<never>((_resolve, reject) => {
-      cancel = timer.wakeAt(timer.nowMs() + HOOK_MS, () => reject(new Error(`it took longer than ${HOOK_MS} ms.`)))
-    })
+    const { promise: tooLate, reject } = Promise.withResolvers<never>()
+    const cancel = timer.wakeAt(timer.nowMs() + HOOK_MS, () => reject(new Error(`it took longer than ${HOOK_MS} ms.`)))
     try {
       const answer = await Promise.race([hook?.(line), tooLate])
       if (answer === false) return ''

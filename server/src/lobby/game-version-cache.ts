@@ -25,10 +25,9 @@ export class GameVersionCache {
 
   /** The ids of the members that do not run this version, as one text. */
   shardsWithout(version: string | undefined): string {
-    const ids =
-      this.#without.get(version) ?? this.#members.flatMap(({ life }) => (this.runs(life, version) ? [] : life)).join()
-    this.#without.set(version, ids)
-    return ids
+    return this.#without.getOrInsertComputed(version, () =>
+      this.#members.flatMap(({ life }) => (this.runs(life, version) ? [] : life)).join(),
+    )
   }
 
   /** Whether the shards run more than one version. */
@@ -48,9 +47,7 @@ export class GameVersionCache {
   }
 
   isOutdated(version: string | undefined): boolean {
-    const outdated = this.#outdated.get(version) ?? isOutdated(this.#members, version, this.#versionOf)
-    this.#outdated.set(version, outdated)
-    return outdated
+    return this.#outdated.getOrInsertComputed(version, () => isOutdated(this.#members, version, this.#versionOf))
   }
 
   /** Throws if a client cannot play in a room of this shard. A reload helps only a client that is outdated. */

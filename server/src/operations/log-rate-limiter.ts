@@ -60,12 +60,7 @@ export class LogRateLimiter {
   private kindOf(line: LogLine, nowMs: number): Kind {
     const wanted = `${line.level} ${line.event} ${line.code ?? ''}`
     const name = this.kinds.has(wanted) || this.kinds.size < MAX_KINDS ? wanted : OTHERS
-    const known = this.kinds.get(name)
-    if (known === undefined) {
-      const kind = { sinceMs: nowMs, count: 0, suppressed: 0, newest: line }
-      this.kinds.set(name, kind)
-      return kind
-    }
+    const known = this.kinds.getOrInsert(name, { sinceMs: nowMs, count: 0, suppressed: 0, newest: line })
     if (nowMs - known.sinceMs >= SECOND_MS) {
       this.report(known)
       known.sinceMs = nowMs

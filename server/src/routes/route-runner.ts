@@ -91,12 +91,10 @@ export class RouteRunner<Server> {
     const [oldest] = this.#uploads
     if (this.#uploads.size >= MAX_UPLOADS) oldest?.(`its body was the slowest of ${MAX_UPLOADS}`)
 
-    let refuse: Refuse = () => {}
-    const refused = new Promise<Response>((resolve) => {
-      refuse = (why) => {
-        if (forget()) resolve(this.#refusal(route, why))
-      }
-    })
+    const { promise: refused, resolve } = Promise.withResolvers<Response>()
+    const refuse: Refuse = (why) => {
+      if (forget()) resolve(this.#refusal(route, why))
+    }
     const timeout = setTimeout(refuse, TIMEOUT_MS, `it has taken ${TIMEOUT_MS / 1000} s`)
     const forget = (): boolean => {
       clearTimeout(timeout)

@@ -150,7 +150,7 @@ export function readFlags(args: readonly string[], unknownFlags: UnknownFlags): 
   const types = [...shapes].map(([name, shape]) => [name, { type: shape === '' ? 'boolean' : 'string' }] as const)
   const { tokens } = parseArgs({ args: [...args], options: Object.fromEntries(types), strict: false, tokens: true })
   const flags = new Map<string, string[]>()
-  const add = (name: string, text: string) => flags.set(name, [...(flags.get(name) ?? []), bare(text)])
+  const add = (name: string, text: string) => flags.getOrInsert(name, []).push(bare(text))
   for (const token of tokens) {
     if (unknownFlags === 'skip' && !(token.kind === 'option' && shapes.has(token.name))) continue
     if (token.kind === 'positional' && [...flags.keys()].some((name) => name.endsWith('-tokens')))

@@ -102,7 +102,7 @@ export class ClusterRuntime {
   #restartMs = FIRST_RESTART_MS
   readonly #timer: NodeTickTimer
   #restart: NodeJS.Timeout | undefined
-  #closing: (() => void) | undefined
+  #closing: PromiseWithResolvers<void> | undefined
   #closed = false
 
   private constructor(options: CheckedClusterOptions, parts: RuntimeParts, hash: (text: string) => number) {
@@ -270,14 +270,11 @@ export class ClusterRuntime {
     clearTimeout(this.#restart)
     this.#seeds.close()
     if (this.#node !== undefined) {
-      await new Promise<void>((resolve) => {
-        const patience = setTimeout(resolve, LEAVE_MS)
-        this.#closing = () => {
-          clearTimeout(patience)
-          resolve()
-        }
-        this.call((node, nowMs) => node.leave(nowMs))
-      })
+      this.#closing = Promise.withResolvers()
+      const patience = setTimeout(this.#closing.resolve, LEAVE_MS)
+      this.call((node, nowMs) => node.leave(nowMs))
+      await this.#closing.promise
+      clearTimeout(patience)
     }
     this.#timer.stop()
     this.#saver?.close()
@@ -365,7 +362,7 @@ export class ClusterRuntime {
     this.#transport?.keepOpen([])
     this.#parts.events.lifeEnded(reason, isReplaced)
     if (this.#closed) {
-      this.#closing?.()
+      this.#closing?.resolve()
       return
     }
     const lived = performance.now() - this.#bornMs

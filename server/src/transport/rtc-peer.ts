@@ -47,16 +47,13 @@ export class RtcPeer {
   /** Returns the answer, with all candidates found within `timeoutMs`, or undefined if the peer is gone by then. */
   async answer(timeoutMs: number): Promise<string | undefined> {
     const native = this.#native
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, timeoutMs)
-      const look = (state: string): void => {
-        if (state !== 'complete') return
-        clearTimeout(timer)
-        resolve()
-      }
-      if (native.gatheringState() !== 'complete') native.onGatheringStateChange(look)
-      look(native.gatheringState())
-    })
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const look = (state: string): void => void (state === 'complete' && resolve())
+    if (native.gatheringState() !== 'complete') native.onGatheringStateChange(look)
+    look(native.gatheringState())
+    const timer = setTimeout(resolve, timeoutMs)
+    await promise
+    clearTimeout(timer)
     try {
       return this.#channels.isFreed ? undefined : native.localDescription()?.sdp
     } catch {

@@ -22,8 +22,7 @@ const shared = new WeakMap<Server, SharedHttpServer>()
 
 /** Returns a function that gives the game's paths back to the app. Throws BAD_ARGUMENT if another game has them. */
 export function attachGame(http: Server, game: AttachedGame): () => void {
-  const server = shared.get(http) ?? new SharedHttpServer(http as UpgradingServer)
-  shared.set(http, server)
+  const server = shared.getOrInsertComputed(http, () => new SharedHttpServer(http as UpgradingServer))
   server.add(game)
   return () => server.remove(game)
 }

@@ -56,7 +56,7 @@ export class UwsHttpAdapter {
   readonly #server
   readonly #options: UwsHttpOptions
   readonly #answers = new Set<UwsResponseWriter>()
-  #onIdle: (() => void) | undefined
+  #idle: PromiseWithResolvers<void> | undefined
   #bufferedBytes = 0
   #isCutting = false
 
@@ -78,7 +78,7 @@ export class UwsHttpAdapter {
     const onOver = (): void => {
       this.#answers.delete(answer)
       for (const end of way) end.destroy()
-      if (this.#answers.size === 0) this.#onIdle?.()
+      if (this.#answers.size === 0) this.#idle?.resolve()
     }
     const answer = new UwsResponseWriter(response, asked.method === 'HEAD', onOver, (change) => this.#buffered(change))
     this.#answers.add(answer)
@@ -97,15 +97,11 @@ export class UwsHttpAdapter {
   /** Resolves when all running requests have ended. After 2 s it cuts the rest. */
   close(): Promise<void> {
     if (this.#answers.size === 0) return Promise.resolve()
-    return new Promise((resolve) => {
-      const cut = setTimeout(() => {
-        for (const answer of [...this.#answers]) answer.fail()
-      }, CUT_AFTER_MS)
-      this.#onIdle = () => {
-        clearTimeout(cut)
-        resolve()
-      }
-    })
+    const cut = setTimeout(() => {
+      for (const answer of [...this.#answers]) answer.fail()
+    }, CUT_AFTER_MS)
+    this.#idle = Promise.withResolvers()
+    return this.#idle.promise.finally(() => clearTimeout(cut))
   }
 
   /**

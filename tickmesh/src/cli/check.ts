@@ -39,14 +39,13 @@ export async function run(args: readonly string[]): Promise<number> {
   const seconds = readCount(values.seconds, '--seconds', 15, 3_600)
   const roomOptions = readRoomOptions(values['room-options'])
   const late = new ProblemCollector()
+  const { promise: uncaught, resolve } = Promise.withResolvers<undefined>()
+  const add = (error: unknown) => {
+    late.threw('a callback or promise', error, { level: 'error', remedy: UNCAUGHT })
+    resolve(undefined)
+  }
   // The listeners stay, because the game's timers may also fire while the findings are printed.
-  const uncaught = new Promise<undefined>((resolve) => {
-    const add = (error: unknown) => {
-      late.threw('a callback or promise', error, { level: 'error', remedy: UNCAUGHT })
-      resolve(undefined)
-    }
-    process.on('uncaughtException', add).on('unhandledRejection', add)
-  })
+  process.on('uncaughtException', add).on('unhandledRejection', add)
   const facts: Facts = { lateInputs: [] }
   const [ofTypes, ofPlay] = await Promise.all([
     findTypeErrors(root),

@@ -96,12 +96,9 @@ function commandFor(cause: string, values: Readonly<Record<string, unknown>>): s
 async function list(rows: Rows, beforeMs: number): Promise<string> {
   const byCause = new Map<string, EarlierState[]>()
   for await (const states of rows)
-    for (const state of states) {
-      const { cause } = state
-      if (stateBefore(states, { cause, beforeMs }) !== state) continue
-      if (!byCause.has(cause)) byCause.set(cause, [])
-      byCause.get(cause)?.push(state)
-    }
+    for (const state of states)
+      if (stateBefore(states, { cause: state.cause, beforeMs }) === state)
+        byCause.getOrInsert(state.cause, []).push(state)
   if (byCause.size === 0) return 'There is no conversion to undo.'
   const lines = [...byCause].map(([cause, states]) => `${cause}: ${summaryOf(states)}`)
   return `${lines.sort().join('\n')}\n"npx tickmesh undo NAME" shows what undoing one would do.`

@@ -10,8 +10,7 @@ export function mergedMetrics(texts: Iterable<readonly [shard: string, text: str
     for (const line of text.split('\n').filter((each) => each !== '')) {
       const [, comment, about] = /^# (HELP|TYPE) (\S+)/.exec(line) ?? []
       name = about ?? name
-      const metric = metrics.get(name) ?? { comments: new Map<string, string>(), series: [] }
-      metrics.set(name, metric)
+      const metric = metrics.getOrInsert(name, { comments: new Map<string, string>(), series: [] })
       if (comment !== undefined) metric.comments.set(comment, line)
       else metric.series.push(line.replace(/[{ ]/, (first) => `{shard="${shard}"${first === '{' ? ',' : '} '}`))
     }

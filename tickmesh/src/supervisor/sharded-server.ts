@@ -112,9 +112,7 @@ export class ShardedServer {
       this.log({ level: 'error', event: 'journal-failed', message })
       return false
     }
-    const lock = this.#locks.get(dir) ?? lockJournals(dir).then(() => true, failed)
-    this.#locks.set(dir, lock)
-    return lock
+    return this.#locks.getOrInsertComputed(dir, () => lockJournals(dir).then(() => true, failed))
   }
 
   #setUp(settings: MachineSettings): Promise<number> {
@@ -187,8 +185,7 @@ export class ShardedServer {
 
   #watch(shard: ShardProcess, trouble: string): void {
     const { name, number, pulse } = shard
-    const watched = this.#watched.get(shard) ?? { silentLooks: 0, trouble: undefined }
-    this.#watched.set(shard, watched)
+    const watched = this.#watched.getOrInsert(shard, { silentLooks: 0, trouble: undefined })
     // Looks count, and not the time: after a pause of the whole machine, all shards seem silent for a moment.
     watched.silentLooks = shard.silentMs > SILENT_MS ? watched.silentLooks + 1 : 0
     if (SILENT_MS + watched.silentLooks * POLL_MS >= silenceLimitMs(shard, this.supervisor.shards)) {

@@ -16,8 +16,7 @@ export class SharedDatabase {
   readonly calls: DatabaseCalls = {
     folder: () => process.cwd(),
     shareDatabase: async ({ where, hasJournals }) => {
-      const opening = this.#files.get(where) ?? open(where, hasJournals)
-      this.#files.set(where, opening)
+      const opening = this.#files.getOrInsertComputed(where, () => open(where, hasJournals))
       opening.catch(() => this.#files.delete(where))
       return (await opening).file
     },

@@ -78,7 +78,7 @@ export class FileReadTracker {
 
   /** Call this before a file is read, so that a write during the read counts as a later version. */
   noteVersion(file: string): void {
-    if (!this.#versions.has(file)) this.#versions.set(file, versionOf(file))
+    this.#versions.getOrInsertComputed(file, versionOf)
   }
 
   /** Call this when Vite loads a module. An id with a query, such as `rock.tsx?raw`, is not compiled as a script. */

@@ -42,9 +42,7 @@ export function referencedFiles(
     return refused(
       "may be any file of the project, so nothing is copied. Write the file's folder into the same expression.",
     )
-  const pattern = new RegExp(
-    `^${path.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll(UNKNOWN, '.*')}(?:$|/|(?<=/))`,
-  )
+  const pattern = new RegExp(`^${path.split(UNKNOWN).map(RegExp.escape).join('.*')}(?:$|/|(?<=/))`)
   const hasCode = isWithin(file, folder)
   const paths = contentOf(folder, []).filter((one) => pattern.test(one) && !(hasCode && isScript(one)))
   if (!existsSync(folder) || (rest.length > 0 && paths.length === 0))

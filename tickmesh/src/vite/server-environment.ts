@@ -93,8 +93,7 @@ const KEPT_RUNNERS = 3
 
 /** Closes the oldest runner, since each one listens to Vite. */
 function keep(environment: DevEnvironment, runner: ModuleRunner): void {
-  const runners = runnersOf.get(environment) ?? []
-  runnersOf.set(environment, runners)
+  const runners = runnersOf.getOrInsert(environment, [])
   runners.push(runner)
   if (runners.length > KEPT_RUNNERS) void runners.shift()?.close()
 }

@@ -32,7 +32,7 @@ export async function sourceHash(
 /** The values whose names stand in the code. Others, such as the page's title, must not make a new version. */
 function namedIn(code: string, values: Readonly<Record<string, unknown>>): string[] {
   const names = Object.keys(values).filter((name) =>
-    new RegExp(`(?<![\\w$])${name.replace(/\W/g, '\\$&')}(?![\\w$])`).test(code),
+    new RegExp(`(?<![\\w$])${RegExp.escape(name)}(?![\\w$])`).test(code),
   )
   return names.sort().map((name) => `${name}=${JSON.stringify(values[name])}`)
 }

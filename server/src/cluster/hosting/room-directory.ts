@@ -199,15 +199,11 @@ export class RoomGate implements RoomDirectory {
 
   /** Waits for the answer, or until the room starts here, but no longer than `ms` milliseconds. */
   private async wait<Answer>(room: string, ms: number, answer?: Promise<Answer>): Promise<Answer | undefined> {
-    const waiting = this.waiting.get(room) ?? new Set()
-    this.waiting.set(room, waiting)
-    let wake = (): void => {}
-    let cancel = (): void => {}
-    const ended = new Promise<undefined>((resolve) => {
-      wake = () => resolve(undefined)
-      waiting.add(wake)
-      cancel = this.options.after(Math.max(0, ms), wake)
-    })
+    const waiting = this.waiting.getOrInsert(room, new Set())
+    const { promise: ended, resolve } = Promise.withResolvers<undefined>()
+    const wake = () => resolve(undefined)
+    waiting.add(wake)
+    const cancel = this.options.after(Math.max(0, ms), wake)
     const first = await (answer === undefined ? ended : Promise.race([answer, ended]))
     cancel()
     waiting.delete(wake)

@@ -75,8 +75,7 @@ export class FailureDetector {
   setMembership(membership: Membership, nowMs: number): void {
     const members = new Set(membership.members.map((member) => member.life))
     for (const shardId of this.#observations.keys()) if (!members.has(shardId)) this.#observations.delete(shardId)
-    for (const shardId of members)
-      if (!this.#observations.has(shardId)) this.#observations.set(shardId, this.#newObservation(nowMs))
+    for (const shardId of members) this.#observations.getOrInsertComputed(shardId, () => this.#newObservation(nowMs))
   }
 
   /** Call this when this shard is no voter. Members stop asking it, so its observations would be out of date. */

@@ -12,12 +12,10 @@ export function zonesOf(
   hasAuthority: boolean,
 ): ZoneStatus[] {
   const survives = survivableLosses(voters.length, hasAuthority)
-  const counts = new Map<string, { members: number; voters: number }>()
-  for (const { life, zone } of members) {
-    const count = counts.get(zone) ?? { members: 0, voters: 0 }
-    counts.set(zone, { members: count.members + 1, voters: count.voters + Number(voters.includes(life)) })
-  }
-  const zones = [...counts].map(([name, count]) => ({ name, ...count, isCritical: count.voters > survives }))
+  const zones = [...Map.groupBy(members, ({ zone }) => zone)].map(([name, inZone]) => {
+    const count = inZone.filter(({ life }) => voters.includes(life)).length
+    return { name, members: inZone.length, voters: count, isCritical: count > survives }
+  })
   return zones.sort((a, b) => (a.name < b.name ? -1 : 1))
 }
 

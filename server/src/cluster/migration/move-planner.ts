@@ -136,10 +136,9 @@ export class MovePlanner {
     }
     // The migration has failed, so no client reloads, and the next upgrade need not wait.
     this.#nextUpgradeMs = nowMs
-    const failure = this.#failures.get(room) ?? { tried: new Set(), againMs: 0 }
+    const failure = this.#failures.getOrInsert(room, { tried: new Set(), againMs: 0 })
     failure.tried.add(to)
     failure.againMs = nowMs + AGAIN_MS
-    this.#failures.set(room, failure)
   }
 
   next(facts: PlanFacts, nowMs: number): Plan[] {

@@ -40,8 +40,7 @@ export class ProxyDialer {
   /** Rejects if the shard cannot be reached. */
   async open(address: ClusterAddress, protocol = PLAYER_STREAM): Promise<TLSSocket> {
     const sinceMs = performance.now()
-    const queue = this.#queues.get(address) ?? { handshakes: 0, waiting: [] }
-    this.#queues.set(address, queue)
+    const queue = this.#queues.getOrInsert(address, { handshakes: 0, waiting: [] })
     if (queue.handshakes < MAX_HANDSHAKES) queue.handshakes++
     else await new Promise<void>((resolve) => void queue.waiting.push(resolve))
     try {

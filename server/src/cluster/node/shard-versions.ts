@@ -106,9 +106,8 @@ export class ShardVersions {
       const schema = schemaOf(version)
       const name = (member.life === this.#self ? this.#buildName : this.#tags.get(member.life)?.buildName) || version
       const fresh = { name, schema, shards: [], rooms: 0, players: 0, isOutdated: this.isOutdated(version) }
-      const counted: Counted = byVersion.get(version) ?? fresh
+      const counted = byVersion.getOrInsert(version, fresh)
       counted.shards = [...counted.shards, member.name]
-      byVersion.set(version, counted)
       const { rooms, players } = lobby.countOf(member.life)
       counted.rooms += rooms
       counted.players += players

@@ -149,8 +149,7 @@ export class IncomingClaims {
 
   ended(from: ShardId, id: string): void {
     if (!this.#waiting.has(from)) return
-    const ended = this.#ended.get(from) ?? new Set()
-    this.#ended.set(from, ended.add(id))
+    this.#ended.getOrInsert(from, new Set()).add(id)
   }
 
   hasEnded(from: ShardId, id: string): boolean {

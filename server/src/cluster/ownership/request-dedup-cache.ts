@@ -12,8 +12,7 @@ export function responseCacheFor<Answer>(
   sender: ShardId,
   settled: number,
 ): ResponseCache<Answer> {
-  const answers = all.get(sender) ?? { settled: 0, byRequest: new Map<number, Answer>() }
-  all.set(sender, answers)
+  const answers = all.getOrInsert(sender, { settled: 0, byRequest: new Map<number, Answer>() })
   settle(answers, settled)
   return answers
 }

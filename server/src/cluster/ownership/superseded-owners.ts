@@ -30,8 +30,7 @@ export class SupersededOwners {
 
   /** Whether a shard has not confirmed yet that it has closed this room. */
   has(id: string): boolean {
-    for (const superseded of this.#waiting.values()) if (superseded.id === id) return true
-    return false
+    return this.#waiting.values().some((superseded) => superseded.id === id)
   }
 
   add(owner: ShardId, id: string, epoch: RoomEpoch, nowMs: number): void {

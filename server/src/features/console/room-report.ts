@@ -21,8 +21,7 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
   const { match, time, seats, lifecycle, parts, stats } = room
   const { id: game, tickRate } = match.game
   const chosen = seats.players.find(({ seat }) => seat === query.seat)
-  const traffic = traffics.get(room) ?? new TrafficMonitor(room)
-  traffics.set(room, traffic)
+  const traffic = traffics.getOrInsertComputed(room, () => new TrafficMonitor(room))
   traffic.look(chosen)
   const listed = seats.players.filter(({ seat }) => seat >= firstSeat).sort((a, b) => a.seat - b.seat)
   const timers = parts.timers.upcoming(MAX_TIMERS)

@@ -27,8 +27,7 @@ export class TrafficMonitor {
   constructor(room: ServerRoom) {
     const { game } = room.match
     this.#room = room
-    this.#meter = meters.get(game) ?? new BandwidthProfiler(layoutOf(game))
-    meters.set(game, this.#meter)
+    this.#meter = meters.getOrInsertComputed(game, () => new BandwidthProfiler(layoutOf(game)))
   }
 
   /** Call this at each look. It measures one more snapshot: the next of the `chosen` player, or else of each in turn. */

@@ -3,7 +3,7 @@
  * operator's request does. The save that has the changed character also settles the edit, so it counts once.
  */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
-import { cutText, isRecord, parseJson, wellFormed } from '@tickmesh/shared/internal'
+import { cutText, isRecord, parseJson } from '@tickmesh/shared/internal'
 import { utf8Length } from '../../room/drafts/frozen-versions.ts'
 import { APPLIED } from '../../store/delivery-api.ts'
 import type { FailedAnswer } from '../../store/outbox-api.ts'
@@ -73,7 +73,7 @@ export function settleEdit(
     return { answer: utf8Length(answer) <= MAX_EDIT_BYTES ? answer : `${APPLIED}}` }
   } catch (error) {
     const { code, text } = error instanceof NetError ? error : { code: 'BAD_STATE', text: String(error) }
-    const refusal = { code, text: wellFormed(cutText(text, MAX_REFUSAL_LENGTH)) }
+    const refusal = { code, text: cutText(text, MAX_REFUSAL_LENGTH) }
     return { answer: JSON.stringify({ refusal }), error: refusal.text }
   }
 }

@@ -114,8 +114,7 @@ export class PeerRpc implements Protocol<RpcMessage> {
     this.#note(nowMs)
     const untilMs = nowMs + timeoutMs
     if (to === this.shardId) return this.#handlerOf(method)(body, to, nowMs, done, (atMs) => atMs < untilMs)
-    const open: OpenQuestions = this.#callees.get(to) ?? new Map()
-    this.#callees.set(to, open)
+    const open = this.#callees.getOrInsert(to, new Map())
     if (open.size >= MAX_OPEN)
       return done(busy(`the shard ${to} has too many requests from this shard.`, OVERLOAD_RETRY_MS))
     const question = { id: ++this.#lastId, method, body, untilMs, dueMs: untilMs, done }
@@ -202,8 +201,7 @@ export class PeerRpc implements Protocol<RpcMessage> {
 
   #called(from: ShardId, call: RpcRequest, nowMs: number): void {
     const { id, method, body, oldest, waitMs } = call
-    const caller: Caller = this.#callers.get(from) ?? { received: new Map(), oldest }
-    this.#callers.set(from, caller)
+    const caller = this.#callers.getOrInsert(from, { received: new Map(), oldest })
     caller.oldest = Math.max(caller.oldest, oldest)
     if (id < caller.oldest) return
     const known = caller.received.get(id)

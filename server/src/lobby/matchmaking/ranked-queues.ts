@@ -144,11 +144,7 @@ export class RankedQueues {
     for (const call of this.#awaited) this.#forgetIfOver(call, nowMs)
     for (const [account, entry] of this.#entries) {
       if (nowMs - entry.heardMs > SILENT_MS) this.#entries.delete(account)
-      else if (!this.#calls.has(account)) {
-        const waiting = this.#pools.get(entry.poolKey) ?? []
-        waiting.push(entry)
-        this.#pools.set(entry.poolKey, waiting)
-      }
+      else if (!this.#calls.has(account)) this.#pools.getOrInsert(entry.poolKey, []).push(entry)
     }
     this.#unopened = matchesOf(this.#pools.values(), nowMs)
     this.#openMore()

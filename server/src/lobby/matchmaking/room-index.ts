@@ -95,10 +95,7 @@ class RoomSearchTable {
   add(room: ListedRoom): void {
     const values = this.#valuesOf(room)
     if (values === undefined || !this.#fits(room)) return
-    const groups = this.#groups.get(values) ?? new Map<string, ListedRoom[]>()
-    const fill = fillOf(room)
-    const group = groups.get(fill) ?? []
-    if (group.length === 0) this.#groups.set(values, groups.set(fill, group))
+    const group = this.#groups.getOrInsert(values, new Map()).getOrInsert(fillOf(room), [])
     group.splice(this.#placeOf(group, this.#skillOf(room), room.id), 0, room)
   }
 

@@ -50,8 +50,7 @@ export class PeerDigests {
     for (const shardId of this.#peers.keys())
       if (!this.#rules.acceptsLife(membership, shardId)) this.#peers.delete(shardId)
     for (const member of membership.members)
-      if (member.life !== this.#shardId && !this.#peers.has(member.life))
-        this.#peers.set(member.life, newPeer(member.life))
+      if (member.life !== this.#shardId) this.#peers.getOrInsertComputed(member.life, newPeer)
     this.#partners = []
   }
 
@@ -94,8 +93,7 @@ export class PeerDigests {
   }
 
   get areLevel(): boolean {
-    for (const peer of this.#peers.values()) if (!peer.isLevel || !this.#counts(peer)) return false
-    return true
+    return this.#peers.values().every((peer) => peer.isLevel && this.#counts(peer))
   }
 
   /** Call this when this shard's data may have changed. */

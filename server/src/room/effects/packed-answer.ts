@@ -1,6 +1,6 @@
 /** Turns the result or the refusal of an effect into the text that copies and the database keep, and back. */
 import { NetError } from '@tickmesh/shared'
-import { cutText, isRecord, parseJson, wellFormed } from '@tickmesh/shared/internal'
+import { cutText, isRecord, parseJson } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import { handlesAnswer, type UntypedRules } from '../api/check-rules.ts'
 import { checkedResult } from '../api/check-timer-and-effect-data.ts'
@@ -51,5 +51,5 @@ function answerOf(name: string, run: () => unknown): PackedAnswer | Promise<Pack
 
 function refused(error: unknown): PackedAnswer {
   if (!(error instanceof NetError) || error.code !== 'REQUEST_REFUSED') throw error
-  return new PackedAnswer({ refusal: wellFormed(cutText(String(error.text), MAX_REFUSAL_LENGTH)) })
+  return new PackedAnswer({ refusal: cutText(String(error.text), MAX_REFUSAL_LENGTH) })
 }

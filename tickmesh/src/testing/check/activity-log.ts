@@ -70,9 +70,8 @@ export class ActivityLog {
 
   #note(where: string, name: string, now: readonly (readonly [key: number, value: unknown])[]): void {
     if (now.length === 0) return
-    const activity: Activity = this.#activities.get(name) ?? { where, name, values: new Map(), changes: [] }
+    const activity = this.#activities.getOrInsert(name, { where, name, values: new Map(), changes: [] })
     const { values } = activity
-    this.#activities.set(name, activity)
     if (now.some(([key, value]) => values.has(key) && values.get(key) !== value)) activity.changes.push(this.#tick)
     for (const [key, value] of now) values.set(key, value)
   }

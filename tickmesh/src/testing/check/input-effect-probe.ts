@@ -79,8 +79,7 @@ export function trackWrites(game: CompiledGame, moments: readonly WorldCheckpoin
       const isSet = Reflect.set(entity, name, value)
       if (field !== undefined) count++
       if (field === undefined || typeof before !== 'number' || typeof value !== 'number') return isSet
-      const all = writes.get(`${type.name}.${name}`) ?? { count: 0, kept: 0, sum: 0, max: 0, outOfRange: false }
-      writes.set(`${type.name}.${name}`, all)
+      const all = writes.getOrInsert(`${type.name}.${name}`, { count: 0, kept: 0, sum: 0, max: 0, outOfRange: false })
       all.count++
       if (Reflect.get(entity, name) !== before) all.kept++
       all.sum += Math.abs(value - before)

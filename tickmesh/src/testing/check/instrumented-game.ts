@@ -162,7 +162,7 @@ export class InstrumentedGame {
   #instrumentInput(input: object, type: string): object {
     return new Proxy(input, {
       get: (target, name) => {
-        this.readers.set(String(name), (this.readers.get(String(name)) ?? new Set<string>()).add(type))
+        this.readers.getOrInsert(String(name), new Set()).add(type)
         return Reflect.get(target, name, target)
       },
     })

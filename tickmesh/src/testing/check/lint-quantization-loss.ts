@@ -43,17 +43,16 @@ export function adviseOnRounding(
         const change = value - Number(proxy[name])
         const size = Math.abs(change)
         // A thing that has moved and come to rest may keep a tiny speed.
-        const firstValue = firstValues.get(`${entity.id} ${place}`) ?? before
-        firstValues.set(`${entity.id} ${place}`, firstValue)
+        const firstValue = firstValues.getOrInsert(`${entity.id} ${place}`, before)
         if (!(size <= field.step / 2) || (field.step < 1 && before !== firstValue)) {
           changing.add(place)
           losses.delete(place)
           return Reflect.set(entity, name, value)
         }
         if (size < field.step / 1000 || before === (change < 0 ? field.rawMin : field.rawMax) * field.step) return true
-        const ofField = losses.get(place) ?? new Map<string, Lost>()
+        const ofField = losses.getOrInsert(place, new Map())
         const { sum, first, max } = ofField.get(key) ?? { sum: 0, first: size, max: 0 }
-        losses.set(place, ofField.set(key, { sum: sum + change, first, last: size, max: Math.max(max, size) }))
+        ofField.set(key, { sum: sum + change, first, last: size, max: Math.max(max, size) })
         return true
       },
     })

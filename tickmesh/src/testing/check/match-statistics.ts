@@ -50,8 +50,7 @@ export class MatchStatistics {
     for (const { name } of this.#game.entities) {
       const count = room.world[name]?.count ?? 0
       if (count > 0) this.#spawned.add(name)
-      if (!this.#counts.has(name)) this.#counts.set(name, [])
-      this.#counts.get(name)?.push(count)
+      this.#counts.getOrInsert(name, []).push(count)
     }
     if (this.#watched.rules.onTick === undefined) this.#lookAtOwned(room)
     this.#tickMs.push(this.#watched.serverMs - this.#serverMs)

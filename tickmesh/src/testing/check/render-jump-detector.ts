@@ -28,7 +28,7 @@ export class RenderJumpDetector {
       const jumps = stepsOf(drawn).filter(
         (step, n, steps) => step > JUMP_FACTOR * Math.max(real, steps[n - 1] ?? step, steps[n + 1] ?? step),
       )
-      if (jumps.length > 0) this.#jumps.set(of, [...(this.#jumps.get(of) ?? []), Math.max(...jumps)])
+      if (jumps.length > 0) this.#jumps.getOrInsert(of, []).push(Math.max(...jumps))
     }
   }
 

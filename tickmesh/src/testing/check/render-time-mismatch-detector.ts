@@ -41,8 +41,7 @@ export class RenderTimeMismatchDetector {
         const gap = staysTogether(a, b) ? this.#gapOf(a, b) : 0
         if (gap === 0) continue
         const names = [a.track.of.type.name, b.track.of.type.name] as const
-        const pair = this.#pairs.get(names.join()) ?? { names, clips: 0, gap }
-        this.#pairs.set(names.join(), pair)
+        const pair = this.#pairs.getOrInsert(names.join(), { names, clips: 0, gap })
         pair.gap = Math.max(pair.gap, gap)
         counted.add(pair)
       }

@@ -43,8 +43,7 @@ export class StutterDetector {
       const [min, max] = [Math.min(...steps), Math.max(...steps)]
       if (min < EVEN * max || !this.#shouldGlide(of, min)) continue
       const key = `${of.type.name} ${isOwn}`
-      const tally = this.#tallies.get(key) ?? { of, isOwn, clips: 0, stuttering: 0, uneven: 0, teleporting: 0 }
-      this.#tallies.set(key, tally)
+      const tally = this.#tallies.getOrInsert(key, { of, isOwn, clips: 0, stuttering: 0, uneven: 0, teleporting: 0 })
       tally.clips++
       const frames = stepsOf(drawn).map((step) => step * this.#framesPerTick)
       const uneven = frames.filter((step) => step < min / UNEVEN_FACTOR || step > max * UNEVEN_FACTOR)

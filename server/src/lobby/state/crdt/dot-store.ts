@@ -77,9 +77,7 @@ export class DotStore {
     const name = dotKey(entry.dot)
     if (this.#byDot.has(name)) return
     this.#byDot.set(name, entry)
-    const group = this.#byKey.get(entry.key)
-    if (group === undefined) this.#byKey.set(entry.key, new Set([entry]))
-    else group.add(entry)
+    this.#byKey.getOrInsert(entry.key, new Set()).add(entry)
     this.#tree.add(this.#leafOf(entry))
     this.#changed(entry, 1)
   }

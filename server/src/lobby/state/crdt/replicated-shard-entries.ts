@@ -114,8 +114,10 @@ export class ReplicatedShardEntries {
     const { isMember, maxEntries, changed } = this.#options
     if (shardId === this.own.shardId) return 'old'
     if (!isMember(shardId)) return this.#refuse()
-    const replica = this.#replicas.get(shardId) ?? { shown: this.#emptyMap(shardId), staged: undefined }
-    this.#replicas.set(shardId, replica)
+    const replica = this.#replicas.getOrInsertComputed(shardId, () => ({
+      shown: this.#emptyMap(shardId),
+      staged: undefined,
+    }))
     if (chunk.reset) {
       if (chunk.target <= replica.shown.version) return 'old'
       this.resets++
