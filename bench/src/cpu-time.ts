@@ -15,9 +15,3 @@ export function stopwatch(): () => Spent {
   const [fromMicros, fromMs] = [cpuMicros(), performance.now()]
   return () => ({ cpuMicros: cpuMicros() - fromMicros, wallMs: performance.now() - fromMs })
 }
-
-export function cpuMs(work: () => unknown): number {
-  const before = cpuMicros()
-  work()
-  return (cpuMicros() - before) / 1000
-}

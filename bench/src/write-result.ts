@@ -32,7 +32,7 @@ async function deliver({ out, html }: Options<typeof DELIVERY>, result: QualityR
   if (html !== undefined) await writeReport(html, { ...measured, comparison })
 }
 
-export async function writeReport(file: string, input: ReportInput): Promise<void> {
+async function writeReport(file: string, input: ReportInput): Promise<void> {
   const { renderReport } = await import('./report-page/render-report.ts')
   const page = await renderReport(input)
   await writeFile(file, page)

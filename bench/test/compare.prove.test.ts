@@ -5,7 +5,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatComparison } from '../../tickmesh/src/commands/bench/comparison-text.ts'
 import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
-import { compareResults, readResult } from '../src/saved-results.ts'
+import { compareResults } from '../src/saved-results.ts'
 import { latencyFixture, qualityFixture } from './report-fixture.ts'
 
 const base = qualityFixture()
@@ -135,7 +135,7 @@ describe('comparing results', () => {
     expect(refusal({ kind: 'quality', version: 1 }).message).toContain('no `cells`')
     expect(refusal({ ...base, cells: [{ rttMs: 40 }] }).message).toContain('lacks its network condition')
     for (const old of [null, 7, 'text', {}, { kind: 'load' }])
-      expect(() => readResult(old, 'old.json')).toThrow(/MALFORMED: old\.json is not a bench result/)
+      expect(refusal(old).message).toMatch(/^MALFORMED: .* is not a/)
   })
 })
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { median, medianRatio, percentile, round } from '../src/figures.ts'
+import { median, percentile, round } from '../src/figures.ts'
 import { shortName } from '../src/size/size.ts'
 import { charactersBySource } from '../src/size/source-map.ts'
 
@@ -10,11 +10,6 @@ describe('figures', () => {
     expect(percentile([5, 1, 4, 2, 3], 0)).toBe(1)
     expect(median([10, 2])).toBe(2)
     expect(percentile([], 0.5)).toBeNaN()
-  })
-
-  it('a median ratio compares pair by pair, so that one slow moment of the machine does not count', () => {
-    expect(medianRatio([10, 50, 10], [20, 100, 20])).toBe(0.5)
-    expect(medianRatio([10, 12], [10])).toBe(1)
   })
 
   it('rounds to a number of digits', () => {

@@ -1,14 +1,22 @@
+import type { ShapeOf } from '@tickmesh/shared/internal'
+import { defineGame, defineRules, int, press } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { Lab } from '../src/lab/lab.ts'
-import { type Costly, game, rules } from '../src/overload/costly-game.ts'
 import { countInputs } from '../src/players/lost-inputs.ts'
 import { Player } from '../src/players/player.ts'
 import { accountOf } from '../src/shards/match-players.ts'
 
+const game = defineGame({
+  id: 'taps',
+  input: { tap: press() },
+  entities: { walker: { fields: { taps: int(0, 99) }, step: (walker, { tap }) => void (walker.taps += tap) } },
+})
+const rules = defineRules(game, { onJoin: (room, { seat }) => void room.spawn('walker', { owner: seat }) })
+
 it('a press that the client dropped counts as lost', async () => {
-  const lab = new Lab<Costly>({ game, rules, seed: 1 })
+  const lab = new Lab({ game, rules, seed: 1 })
   const room = await lab.join({ path: { rttMs: 20, jitterMs: 0, ordered: true } })
-  const player = new Player<Costly>()
+  const player = new Player<ShapeOf<typeof game>>()
   player.takeSeat(room)
   await lab.run(1_000)
   // A tick takes eight presses of one button.

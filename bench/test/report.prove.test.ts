@@ -1,11 +1,7 @@
 /** Tests the HTML report as text: it is one file, names missed targets, and escapes its data. */
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { heatMap } from '../../tickmesh/src/commands/bench/report-page/heat-map.ts'
 import type { QualityCell, QualityResult } from '../src/quality/quality-result.ts'
-import { run } from '../src/report-page/command.ts'
 import { percentileCurve } from '../src/report-page/page/percentile-curve.ts'
 import { QUALITY_FIGURES } from '../src/report-page/quality-figures.ts'
 import { renderReport } from '../src/report-page/render-report.ts'
@@ -112,18 +108,12 @@ describe('the report', () => {
     }
     const page = await renderReport({
       quality: evil,
-      date: attack,
       comparison: { ...compareResults(quality, quality), missing: [attack], settings: [attack] },
     })
     expect(page.match(/<script/g)).toHaveLength(2)
     expect(page.includes('<img')).toBe(false)
     const data = /<script type="application\/json" id="data">([\s\S]*?)<\/script>/.exec(page)?.[1] ?? ''
     expect(JSON.parse(data).quality.networkModel).toEqual([attack])
-  })
-
-  it('shows the date of the measurement only if it is given', async () => {
-    expect((await renderReport({ quality, date: '3 May' })).includes('<dt>measured</dt><dd>3 May</dd>')).toBe(true)
-    expect((await renderReport({ quality })).includes('<dt>measured</dt>')).toBe(false)
   })
 
   it('can be made from one bench, a few cells, and values that are null', async () => {
@@ -156,51 +146,5 @@ describe('the percentile curve', () => {
   it('has no value for percentiles that need more samples', () => {
     expect(percentileCurve({ count: 50, steps: [[5, 50]] }, [0, 1, 1.6, 1.8])).toEqual([5, 5, 5, null])
     expect(percentileCurve({ count: 0, steps: [] }, [0, 1])).toEqual([null, null])
-  })
-})
-
-describe('the report command', () => {
-  afterEach(() => vi.restoreAllMocks())
-
-  /** Runs the report command on files with these contents. Returns the page and the printed text. */
-  async function runOn(
-    files: Readonly<Record<string, string>>,
-    args: readonly string[],
-  ): Promise<{ page: string; printed: string }> {
-    const folder = await mkdtemp(join(tmpdir(), 'report-'))
-    let printed = ''
-    vi.spyOn(console, 'log').mockImplementation((line) => {
-      printed += `${line}\n`
-    })
-    try {
-      for (const [name, content] of Object.entries(files)) await writeFile(join(folder, name), content)
-      const out = join(folder, 'out.html')
-      await run([...args.map((arg) => (arg in files ? join(folder, arg) : arg)), '--html', out])
-      return { page: await readFile(out, 'utf8'), printed }
-    } finally {
-      await rm(folder, { recursive: true })
-    }
-  }
-
-  it("reads the last line of a bench's output, and compares with an old file", async () => {
-    const files = {
-      'q.json': `quality\n  progress …\n${JSON.stringify(quality)}\n`,
-      'l.json': JSON.stringify(latency),
-      'old.json': JSON.stringify(qualityFixture(8)),
-    }
-    const { page, printed } = await runOn(files, ['l.json', 'q.json', '--compare', 'old.json'])
-    for (const id of ['targets', 'comparison', 'quality', 'latency'])
-      expect(page.includes(`<section id="${id}">`)).toBe(true)
-    expect(printed).toMatch(/\d+ worse/)
-  })
-
-  it('refuses files that it cannot draw, and says what to do', async () => {
-    const files = { 'q.json': JSON.stringify(quality), 'l.json': JSON.stringify(latency), 'x.json': 'hello' }
-    await expect(runOn(files, ['x.json'])).rejects.toThrow(/x\.json is not JSON/)
-    await expect(runOn(files, ['q.json', 'q.json'])).rejects.toThrow(/same bench.*--compare/)
-    await expect(runOn(files, ['q.json', '--compare', 'l.json'])).rejects.toThrow(
-      /of the latency bench.*new latency result/,
-    )
-    await expect(runOn(files, [])).rejects.toThrow(/usage/)
   })
 })

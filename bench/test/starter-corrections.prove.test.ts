@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { playStarter } from '../src/genres/corrections.ts'
+import { playStarter } from '../src/corrections.ts'
 import { STARTERS } from '../src/published/parts.ts'
 
 it.each(STARTERS)('a lone player of %s sees no correction on a clean network', async (name) => {

@@ -262,8 +262,7 @@ export const parts: readonly Part[] = [
       page('benchmarks/starters.md', 'Starters', 'players per core and memory of each starter, as deployed'),
       page('benchmarks/workloads.md', 'Waiting players', 'a dice game and a card game beside Colyseus'),
       page('benchmarks/networks.md', 'Networks', 'latency and hits on bad networks, beside Colyseus'),
-      page('benchmarks/fights.md', 'Fights and physics', 'hit registration, kill cams, bodies and grids'),
-      page('benchmarks/cluster.md', 'The cluster and saves', 'failover pauses, 100 shards, trades through crashes'),
+      page('benchmarks/cluster.md', 'The cluster', 'pauses in failovers and deploys, 100 shards'),
     ],
   },
   {

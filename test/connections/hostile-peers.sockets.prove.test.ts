@@ -8,17 +8,18 @@ import { join, type Room } from '@tickmesh/client'
 import { type LogLine, type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { CONTROL, fromWebSocketClose, packControl } from '@tickmesh/shared/internal'
 import { beforeEach, describe, expect, it } from 'vitest'
-import { AttackPlayer, helloBytes } from '../../bench/src/hostile/attack-player.ts'
-import { type AttackedGame, attackedGame, attackedRules } from '../../bench/src/hostile/attacked-game.ts'
-import { FrameFinder, frameOf, PING, TEXT } from '../../bench/src/hostile/frames.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { shareUntilFailure } from '../../scripts/rigs/shared-set-up.ts'
 import { skipWithout } from '../../server/test/transport/native-uws.ts'
+import { AttackPlayer, helloBytes } from './hostile-peers/attack-player.ts'
+import { type AttackedGame, attackedGame, attackedRules } from './hostile-peers/attacked-game.ts'
+import { FrameFinder, frameOf, PING, TEXT } from './hostile-peers/frames.ts'
 
 const ROOM = 'arena'
 const LIMITS = { handshakeMs: 700, idleMs: 8_000, stuckMs: 1_200 }
 /** Extra time for each answer, because the machine may be busy. */
 const PATIENCE_MS = 6_000
+const UPGRADE = 'GET /tickmesh HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n'
 
 /** A hand-written WebSocket client that can break the protocol on purpose. */
 class RawPeer {
@@ -45,9 +46,7 @@ class RawPeer {
   static open(port: number): Promise<RawPeer> {
     const socket = connectTcp({ port, host: '127.0.0.1', noDelay: true })
     const key = randomBytes(16).toString('base64')
-    socket.write(
-      `GET /tickmesh HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: ${key}\r\nSec-WebSocket-Version: 13\r\n\r\n`,
-    )
+    socket.write(`${UPGRADE}Sec-WebSocket-Key: ${key}\r\nSec-WebSocket-Version: 13\r\n\r\n`)
     return new Promise((resolve, reject) => {
       socket.once('error', reject)
       socket.once('data', (answer: Buffer) => {
@@ -270,6 +269,25 @@ for (const transport of ['ws', 'uWebSockets.js'] satisfies ServeOptions['transpo
       }
       await expect.poll(strange, { timeout: PATIENCE_MS }).toBeGreaterThan(0)
       peer.leave()
+    })
+
+    it.each([
+      ['no path', 'GET\r\n\r\n'],
+      ['an unknown version', 'GET /tickmesh HTTP/9.9\r\nHost: x\r\n\r\n'],
+      ['a short WebSocket key', `${UPGRADE}Sec-WebSocket-Key: short\r\nSec-WebSocket-Version: 13\r\n\r\n`],
+      ['no WebSocket key', `${UPGRADE}Sec-WebSocket-Version: 99\r\n\r\n`],
+      ['two lengths', 'POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n'],
+      ['headers of 100 kB', `GET / HTTP/1.1\r\nX: ${'a'.repeat(100_000)}\r\n\r\n`],
+    ])('sends a request with %s gets an error, or is cut off', async (_, request) => {
+      const socket = connectTcp({ port: server.port, host: '127.0.0.1' })
+      const answer = new Promise<string>((resolve) => {
+        socket.on('error', () => {})
+        socket.on('data', (bytes) => resolve(String(bytes)))
+        socket.on('close', () => resolve(''))
+      })
+      socket.write(request)
+      expect(await answer).toMatch(/^(HTTP\/1\.1 [45]|$)/)
+      socket.destroy()
     })
 
     it('plays honestly keeps its connection and its room', async () => {

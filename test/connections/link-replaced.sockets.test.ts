@@ -4,7 +4,7 @@ import { type Server, serve } from '@tickmesh/server'
 import { afterEach, describe, expect, it } from 'vitest'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
-import { type SignalRelay, startSignalRelay } from '../../bench/src/links/signal-relay.ts'
+import { type SignalRelay, startSignalRelay } from './signal-relay.ts'
 
 const PATIENCE_MS = 20_000
 

@@ -8,14 +8,14 @@ import { type Browser, chromium } from 'playwright-core'
 import { build, defaultClientConditions, type Rolldown } from 'vite'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Child } from '../../bench/src/child.ts'
-import { canUseKernel, OWN_NAMESPACE, openKernelPath, setLoss } from '../../bench/src/links/kernel-path.ts'
 import { headlessShellPath } from '../../scripts/install/chromium.mjs'
 import { DISABLE_FEATURES } from '../../scripts/rigs/launch-chromium.ts'
+import { ADDRESSES, canUseKernel, OWN_NAMESPACE, openKernelPath, setLoss } from './lossy-path/kernel-path.ts'
 import type { LossyServer } from './lossy-path/server-process.ts'
 
 type Report = RoomStats & { readonly sent: number; readonly said: number[] }
 
-const PLAN = { rttMs: 60, jitterMs: 0, lossPct: 0, lossBurst: 1, seed: 1, kernel: true }
+const RTT_MS = 60
 const LOSS_PCT = 4
 const PATIENCE = { timeout: 100_000, interval: 100 }
 const TICK_RATE = 60
@@ -53,11 +53,11 @@ async function play() {
   onTestFinished(async () => void (await Promise.all([server.stop(), holder.stop()])))
   await Promise.all([server.ask('ready'), holder.ask('ready')])
   const pids = { server: server.pid, players: holder.pid }
-  const plan = { ...PLAN, players: 1, seconds: 0, warmUpSeconds: 0 }
-  const path = await openKernelPath(plan, (host) => server.ask('listen', { host, files }), pids)
-  onTestFinished(async () => void (await path.close()))
+  const path = await openKernelPath(RTT_MS, pids)
+  onTestFinished(() => path.stop())
+  const url = await server.ask('listen', { host: ADDRESSES.server, files })
   const page = await (await launchBeside(holder.pid)).newPage()
-  await page.goto(path.urls.websocket)
+  await page.goto(url)
   await page.waitForFunction(() => document.body.dataset.report !== undefined)
   const report = async () => JSON.parse((await page.evaluate(() => document.body.dataset.report)) ?? '') as Report
   return {

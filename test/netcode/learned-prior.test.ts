@@ -11,15 +11,15 @@ import {
 } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions, type LabPlayerOptions, type Path } from 'tickmesh/testing/advanced'
 import { describe, expect, it, vi } from 'vitest'
-import { makeArena } from '../../bench/src/codec/arena-game.ts'
-import { measure } from '../../bench/src/codec/measure.ts'
-import { PriorTraining } from '../../bench/src/codec/prior-training.ts'
 import { type Duel, duel, duelRules } from '../../bench/src/lab/duel.ts'
 import { pilot } from '../../bench/src/lab/pilot.ts'
 import { CompressionPriorLearner } from '../../server/src/room/connection/compression-prior-learner.ts'
 import { blankPrior } from '../../shared/src/wire/snapshots/compression-prior.ts'
 import { makeLayout } from '../../shared/src/wire/snapshots/snapshot-layout.ts'
 import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
+import { makeArena } from './snapshot-bytes/arena-game.ts'
+import { measure } from './snapshot-bytes/measure.ts'
+import { PriorTraining } from './snapshot-bytes/prior-training.ts'
 
 const ORDERED: Path = { rttMs: 60 }
 const LOSSY: Path = { rttMs: 120, jitterMs: 40, loss: 0.1, ordered: false }
@@ -203,7 +203,7 @@ describe('a prior that the server learns', () => {
   })
 
   it('keeps 100 players below 2,000 bytes a second, its own bytes included', { tags: ['long'] }, () => {
-    const game = makeArena('motion')
+    const game = makeArena()
     const match = { seconds: 15, ageSnapshots: 1 }
     const learned = measure(game, { ...match, learning: new PriorTraining(game) })
     expect(learned.mismatches).toBe(0)

@@ -15,11 +15,11 @@ import {
 } from '@tickmesh/shared'
 import { type Link, packBlend, STARVED_KEY, SUB_TICK_KEY, TAKEN_BACK_KEY } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { changingOrigins } from '../../bench/src/fights/modified-client.ts'
 import type { RoomClient } from '../../client-sdk/src/play/room-client.ts'
 import { hasPossibleBlends } from '../../server/src/room/inputs/blend-validator.ts'
 import { Lab } from '../../tickmesh/src/testing/lab.ts'
 import { FrozenLink } from './frozen-link.ts'
+import { changingOrigins } from './modified-client.ts'
 
 const DISPLAY_HZ = 144
 /** How far a runner moves in a tick, and in a frame. */

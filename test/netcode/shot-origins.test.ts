@@ -15,9 +15,9 @@ import {
 } from '@tickmesh/shared'
 import type { Lane, Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { changingOrigins } from '../../bench/src/fights/modified-client.ts'
 import { Lab, type Path } from '../../bench/src/lab/lab.ts'
 import { LinkSniffer } from '../../tickmesh/src/commands/bench/link-sniffer.ts'
+import { changingOrigins } from './modified-client.ts'
 
 const WAY = 0.25
 const STEP = 1 / 1024

@@ -1,8 +1,8 @@
 /** Real clients leave out unchanged inputs on ordered links, and play as if they had sent them. */
 import type { Link } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { type Walker, type WalkerOptions, WalkMatch } from '../../bench/src/upload/walk-match.ts'
 import { FrozenLink } from './frozen-link.ts'
+import { type Walker, type WalkerOptions, WalkMatch } from './walk-match.ts'
 
 const path = { rttMs: 80, jitterMs: 6 }
 const SETTLE_MS = 3_000

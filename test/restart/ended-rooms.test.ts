@@ -1,7 +1,7 @@
 /** What a crash or a deploy does to work that is under way: a match's last effects and save, and `async` hooks. */
 import { describe, expect, it } from 'vitest'
-import { purseIn } from '../../bench/src/saves/coins/coin-census.ts'
-import { coinRules, hasAct } from '../../bench/src/saves/coins/coin-game.ts'
+import { purseIn } from './coin-census.ts'
+import { coinRules, hasAct } from './coin-game.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 /** `inTick` runs a function in the room's next tick. */

@@ -4,8 +4,6 @@ import { NetError, SeededRandom } from '@tickmesh/shared'
 import { createLinkPair, Impairment } from '@tickmesh/shared/internal'
 import { Lab } from 'tickmesh/testing/advanced'
 import { onTestFinished } from 'vitest'
-import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
-import { coinGame, coinRules } from '../../bench/src/saves/coins/coin-game.ts'
 import { CLUSTER_EVENTS } from '../../server/src/core/cluster-events.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { Saves } from '../../server/src/features/saves/saves.ts'
@@ -18,6 +16,8 @@ import { RestartJournals } from '../../server/src/journal/restart-journals.ts'
 import { within } from '../../server/src/journal/timeouts.ts'
 import { SimDatabase } from '../simulation/src/sim-database.ts'
 import { SimDisk } from '../simulation/src/sim-disk.ts'
+import { CoinCensus } from './coin-census.ts'
+import { coinGame, coinRules } from './coin-game.ts'
 
 const sqlite = await loadSqlite()
 /** How long a real server waits for its folder to close. */

@@ -1,7 +1,7 @@
 import { SERVER_UPDATING } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { purseIn } from '../../bench/src/saves/coins/coin-census.ts'
-import { coinRules, hasAct } from '../../bench/src/saves/coins/coin-game.ts'
+import { purseIn } from './coin-census.ts'
+import { coinRules, hasAct } from './coin-game.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 const RENDER = { sharesDatabase: true, hasVolume: false }

@@ -1,8 +1,8 @@
 /** Plays one short deploy again and again, and each time kills the server at another write to its disk or its handover. */
 import { describe, expect, it } from 'vitest'
-import { coinsOn, purseIn } from '../../bench/src/saves/coins/coin-census.ts'
-import { purse, TOWN } from '../../bench/src/saves/coins/coin-game.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
+import { coinsOn, purseIn } from './coin-census.ts'
+import { purse, TOWN } from './coin-game.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 const SEATS = [TOWN, TOWN, 'cave-1', 'cave-1']

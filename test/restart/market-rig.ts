@@ -1,8 +1,8 @@
 /** A game in which players sell swords to a backend, and are paid their gold when they leave. It throws where a test says. */
 
 import { defineCharacter, defineGame, int, list, request } from 'tickmesh'
-import { CoinCensus } from '../../bench/src/saves/coins/coin-census.ts'
 import { failTick } from '../../server/test/room/fail-tick.ts'
+import { CoinCensus } from './coin-census.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 export const HOSTS = {

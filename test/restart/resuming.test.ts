@@ -1,13 +1,13 @@
 /** Which stored matches resume, on a single server and on shards, and what happens to the others. */
 import { defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { purse } from '../../bench/src/saves/coins/coin-game.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import { CrashLoopGuard } from '../../server/src/journal/crash-loop-guard.ts'
 import { ResumingRooms } from '../../server/src/journal/resuming-rooms.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
 import { logInputs } from '../../server/test/room/backup/log-inputs.ts'
+import { purse } from './coin-game.ts'
 import { hostsRig } from './hosts-rig.ts'
 
 /** With another `drift.by`, the same version of the game computes other ticks. */

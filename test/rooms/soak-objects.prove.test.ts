@@ -1,6 +1,6 @@
 /**
  * Checks with weak references that no objects of players who left stay in memory, neither on the server nor in the
- * client. `npm run bench -- soak` counts bytes instead.
+ * client. `test/connections/soak` counts sockets, timers and listeners.
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'

@@ -1,9 +1,9 @@
 /** Shards whose memory is full. */
 
 import { assert, expect, it } from 'vitest'
-import { TOWN } from '../../bench/src/saves/coins/coin-game.ts'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { SILENT_MS } from '../../server/src/features/saves/save-lock-timeout.ts'
+import { TOWN } from '../restart/coin-game.ts'
 import { FAULTS } from './src/fault-names.ts'
 import { type RunSettings, runSimulation } from './src/run.ts'
 import { settingsOf } from './src/seeds.ts'

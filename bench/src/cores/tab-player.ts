@@ -2,11 +2,12 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import { countInputs } from '../players/lost-inputs.ts'
 import { Player } from '../players/player.ts'
-import { pageHost } from '../release/page-host.ts'
-import { LOAD_MS } from '../release/tab.ts'
+import { pageHost } from './page-host.ts'
 import type { StarterGame } from './starter-game.ts'
 
 const TAP_EVERY_MS = 200
+/** What a reload takes. */
+const LOAD_MS = 500
 
 interface Counters {
   ownedBy(seat: number): { readonly taps: number } | undefined

@@ -2,7 +2,7 @@
  * Decides on which cores a server and its simulated players run. If they share one, the server finds many messages at
  * each wake-up, and so seems cheaper than with distant players. Left alone, Linux mixes both cases by chance.
  */
-import { runOn, splitCores } from '../hostile/spare-core.ts'
+import { spawnSync } from 'node:child_process'
 import { option } from '../options.ts'
 import { progress } from '../report.ts'
 
@@ -31,8 +31,18 @@ export class CorePlacement {
   }
 }
 
+function splitCores(): { readonly first: bigint; readonly others: bigint } | undefined {
+  const asked = spawnSync('taskset', ['--pid', String(process.pid)], { encoding: 'utf8' })
+  const mask = asked.status === 0 ? /([\da-f]+)\s*$/.exec(asked.stdout)?.[1] : undefined
+  if (mask === undefined) return undefined
+  const cores = BigInt(`0x${mask}`)
+  // Each bit stands for one core. This clears the lowest one.
+  const others = cores & (cores - 1n)
+  return others === 0n ? undefined : { first: cores ^ others, others }
+}
+
 function place(cores: bigint, processId: number): void {
-  if (!runOn(cores, processId, '--all-tasks'))
+  if (spawnSync('taskset', ['--all-tasks', '--pid', cores.toString(16), String(processId)]).status !== 0)
     throw new Error(`taskset could not move the process ${processId}. Pass --cores any.`)
 }
 

@@ -21,12 +21,10 @@ export interface ReportInput {
   readonly quality?: QualityResult | undefined
   readonly latency?: LatencyResult | undefined
   readonly comparison?: Comparison | undefined
-  /** When the results were measured, as free text. Not shown if left out. */
-  readonly date?: string | undefined
 }
 
 export function headSection(measured: ReportInput): SafeHtml {
-  const { quality, latency, date } = measured
+  const { quality, latency } = measured
   const links = SECTIONS.filter(([, , of]) => measured[of] !== undefined).map(
     ([id, name]) => html`<a href="#${id}">${name}</a>`,
   )
@@ -34,7 +32,7 @@ export function headSection(measured: ReportInput): SafeHtml {
   return pageHead({
     title: `${what === '' ? 'Comparison of two results' : what.replace(/^./, (letter) => letter.toUpperCase())} on bad networks`,
     verdict: quality && verdict(quality.targets),
-    facts: [...facts(quality, latency), ...(date === undefined ? [] : [fact('measured', date)])],
+    facts: facts(quality, latency),
     below: [html`${networkModel(quality, latency)}<nav aria-label="Sections">${links}</nav>`],
   })
 }

@@ -17,9 +17,9 @@ import { round } from '../figures.ts'
 import { option, readOptions } from '../options.ts'
 import { startTcpRelay } from '../relay/tcp-relay.ts'
 import { figuresTable, finish } from '../report.ts'
-import { postgresDatabase } from '../saves/databases.ts'
 import { GAMES, loadGame } from './handover-games.ts'
 import type { HandoverServer } from './handover-process.ts'
+import { postgresDatabase } from './postgres.ts'
 
 const SCRIPT = new URL('./handover-process.ts', import.meta.url)
 const PLAY_MS = 3_000
@@ -42,7 +42,7 @@ export async function run(args: readonly string[]): Promise<void> {
     kbps: option.number(0, 0, 1_000_000),
   })
   const { game } = await loadGame(name)
-  const postgres = await postgresDatabase(['fsync=on'])
+  const postgres = await postgresDatabase()
   const line = { delayMs, ...(kbps > 0 && { bandwidth: kbps * 125 }) }
   const relay = await startTcpRelay({ listenPort: 0, toHost: '127.0.0.1', toPort: postgres.port, out: line, in: line })
   const database = postgres.where.replace(`:${postgres.port}`, `:${relay.port}`)

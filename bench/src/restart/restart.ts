@@ -24,7 +24,7 @@ import { type ServerChild, startServerChild } from '../child.ts'
 import { median, round } from '../figures.ts'
 import { option, readOptions } from '../options.ts'
 import { figuresTable, finish, heading } from '../report.ts'
-import { postgresDatabase } from '../saves/databases.ts'
+import { postgresDatabase } from './postgres.ts'
 import type { RestartServer } from './server-process.ts'
 import { loadStarter, STARTERS } from './starter.ts'
 
@@ -115,7 +115,7 @@ async function measureVolume(game: Game, start: Start, restarts: number) {
 
 async function measureOverlap(game: Game, start: Start, restarts: number) {
   heading(`${restarts} deploys beside the old server`)
-  const postgres = await postgresDatabase(['fsync=on'])
+  const postgres = await postgresDatabase()
   const startNext = (at: number) => start(`overlap-${at}`, true, { database: postgres.where })
   const rows: { stopMs: number; backMs: number; newcomerMs: number }[] = []
   let port = 0

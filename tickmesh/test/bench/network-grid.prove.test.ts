@@ -43,7 +43,7 @@ it('bench finds that a game waits for the server, and a comparison shows what pr
 })
 
 it('bench suggests input delay for a fighter, alone and with more snapshots', async () => {
-  const fighter = readFileSync(new URL('../../../bench/src/genres/fighter.ts', import.meta.url), 'utf8')
+  const fighter = readFileSync(new URL('./fighter-game.ts', import.meta.url), 'utf8')
   project.write({ [GAME]: fighter, 'src/server.ts': "export * from './game.ts'" })
   const { advice, cells } = await bench('--only', 'websocket 100 0 0', '--seconds', '20')
   expect(cells[0]?.visibleOthersLargest).toBeGreaterThan(0)

@@ -30,4 +30,3 @@ export const GAME_TIMES: SwimTimes = {
 }
 
 export const ALL_OF_LIFEGUARD: Lifeguard = { awareness: true, dynamicSuspicion: true, buddy: true }
-export const NO_LIFEGUARD: Lifeguard = { awareness: false, dynamicSuspicion: false, buddy: false }

@@ -2,7 +2,7 @@
 import type { Room } from '@tickmesh/server'
 import type { StepContext, ViewOf, WorldView } from '@tickmesh/shared'
 import type { Character } from 'tickmesh'
-import type { Purse } from '../../../../bench/src/saves/coins/coin-game.ts'
+import type { Purse } from '../../../restart/coin-game.ts'
 import type { FeatureContext } from './feature-context.ts'
 import type { Sim, SimWorld } from './schema.ts'
 

@@ -28,8 +28,8 @@ import {
 } from '@tickmesh/shared'
 import { WAITING_ROOM_PLAYER, waitingRoomMessages } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
-import { COIN_PARTS } from '../../../../bench/src/saves/coins/coin-game.ts'
 import type { GameShape } from '../../../../shared/src/definition/define-game.ts'
+import { COIN_PARTS } from '../../../restart/coin-game.ts'
 import type { Build } from './builds.ts'
 
 export interface Level {

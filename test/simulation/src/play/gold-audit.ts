@@ -1,5 +1,5 @@
 /** Holds the database of a run with the feature `bank` against its ledger, and knows which differences are excused. */
-import { purseIn, type SavedRow } from '../../../../bench/src/saves/coins/coin-census.ts'
+import { purseIn, type SavedRow } from '../../../restart/coin-census.ts'
 import type { FeatureContext } from '../game/feature-context.ts'
 import type { SimDatabase } from '../sim-database.ts'
 import type { Finding, GoldLedger, Holdings, Transfer, Wallet } from './gold-ledger.ts'

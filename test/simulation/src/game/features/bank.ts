@@ -12,7 +12,7 @@
  */
 import type { Player, Room } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
-import { ROOMS, TOWN } from '../../../../../bench/src/saves/coins/coin-game.ts'
+import { ROOMS, TOWN } from '../../../../restart/coin-game.ts'
 import { runBankTrials, type TrialBank } from '../../bank-trials.ts'
 import { matchKey } from '../../play/excuses.ts'
 import { ExternalService } from '../../play/external-service.ts'

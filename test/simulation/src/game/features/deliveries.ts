@@ -6,11 +6,11 @@
  * - After the faults, each confirmed parcel is in its saved character, unless a backup was restored.
  */
 import { NetError } from '@tickmesh/shared'
-import { purseIn } from '../../../../../bench/src/saves/coins/coin-census.ts'
-import type { Purse } from '../../../../../bench/src/saves/coins/coin-game.ts'
 import { deliver } from '../../../../../server/src/features/saves/deliver.ts'
 import type { SavingGame } from '../../../../../server/src/features/saves/saved-fields.ts'
 import { Database } from '../../../../../server/src/store/database.ts'
+import { purseIn } from '../../../../restart/coin-census.ts'
+import type { Purse } from '../../../../restart/coin-game.ts'
 import { MachineTimer } from '../../play/machine-timer.ts'
 import type { MakeFeature } from '../feature.ts'
 import { characterOf } from './inventory.ts'

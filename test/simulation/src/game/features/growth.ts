@@ -6,8 +6,8 @@
  */
 import type { Room } from '@tickmesh/server'
 import { SeededRandom } from '@tickmesh/shared'
-import { TOWN } from '../../../../../bench/src/saves/coins/coin-game.ts'
 import { TIMERS } from '../../../../../server/src/room/rules/tick-timers.ts'
+import { TOWN } from '../../../../restart/coin-game.ts'
 import type { MakeFeature } from '../feature.ts'
 import type { Sim } from '../schema.ts'
 

@@ -4,7 +4,7 @@
  */
 import type { LogLine, Room } from '@tickmesh/server'
 import { defineCharacter } from 'tickmesh'
-import { type Purse, purse, TOWN } from '../../../../../bench/src/saves/coins/coin-game.ts'
+import { type Purse, purse, TOWN } from '../../../../restart/coin-game.ts'
 import { type Build, buildOf } from '../builds.ts'
 import { differs, type MakeFeature } from '../feature.ts'
 import { namesIn, RELICS, type Sim } from '../schema.ts'

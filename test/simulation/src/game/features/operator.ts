@@ -6,12 +6,12 @@
  * - No character has a gift twice, and each confirmed gift is there at the end, unless a backup was restored.
  */
 import { NetError } from '@tickmesh/shared'
-import { purseIn } from '../../../../../bench/src/saves/coins/coin-census.ts'
-import type { Purse } from '../../../../../bench/src/saves/coins/coin-game.ts'
 import { characterEdits } from '../../../../../server/src/database/character-edits.ts'
 import type { CharacterChange } from '../../../../../server/src/features/saves/admin-character-edits.ts'
 import type { SavingGame } from '../../../../../server/src/features/saves/saved-fields.ts'
 import { Database } from '../../../../../server/src/store/database.ts'
+import { purseIn } from '../../../../restart/coin-census.ts'
+import type { Purse } from '../../../../restart/coin-game.ts'
 import { MachineTimer } from '../../play/machine-timer.ts'
 import type { MakeFeature } from '../feature.ts'
 import { characterOf, SAVED_FIELDS } from './inventory.ts'

@@ -1,5 +1,5 @@
 /** The town sleeps in the database when it is empty. It must wake in a state that it has had. */
-import { TOWN } from '../../../../../bench/src/saves/coins/coin-game.ts'
+import { TOWN } from '../../../../restart/coin-game.ts'
 import type { MakeFeature } from '../feature.ts'
 import type { SimWorld } from '../schema.ts'
 import { rowsOf, textOf, worldOf } from '../world-rows.ts'

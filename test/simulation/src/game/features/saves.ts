@@ -14,9 +14,9 @@
  */
 import type { Rules } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
-import { coinsOn, purseIn } from '../../../../../bench/src/saves/coins/coin-census.ts'
-import { coinRules, hasAct, OUTCOMES, TOWN } from '../../../../../bench/src/saves/coins/coin-game.ts'
 import type { SaveSession } from '../../../../../server/src/features/saves/save-session.ts'
+import { coinsOn, purseIn } from '../../../../restart/coin-census.ts'
+import { coinRules, hasAct, OUTCOMES, TOWN } from '../../../../restart/coin-game.ts'
 import type { ClientSession } from '../../play/client-session.ts'
 import { matchKey } from '../../play/excuses.ts'
 import { differs, type MakeFeature } from '../feature.ts'

@@ -2,7 +2,7 @@
  * Players travel between the town and the caves, leave, and open second tabs. The last cave has one seat. When a player
  * sets out for it, another tries to get there first.
  */
-import { ROOMS, TOWN } from '../../../../../bench/src/saves/coins/coin-game.ts'
+import { ROOMS, TOWN } from '../../../../restart/coin-game.ts'
 import type { ClientSession, Visitor } from '../../play/client-session.ts'
 import type { MakeFeature } from '../feature.ts'
 import { isRanked } from './ranked.ts'

@@ -1,4 +1,0 @@
-/** Lets the bench call `play.ts` in a page. */
-import * as herd from './play.ts'
-
-Object.assign(globalThis, { herd })
