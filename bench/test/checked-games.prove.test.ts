@@ -13,7 +13,7 @@ const starters = readdirSync(STARTERS).flatMap((name) => {
   return files.find((file) => existsSync(file)) ?? []
 })
 
-// new-game-suite.ts runs `tickmesh check` in each starter.
+// The tests of the packed package run `tickmesh check` in each starter.
 it.each(gameNames)('finds no problem in %s', async (name) => {
   const played = await loadGame(name)
   if (played === undefined) throw new Error(`there is no game ${name}.`)

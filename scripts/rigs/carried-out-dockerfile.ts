@@ -70,12 +70,16 @@ export function parseDockerfile(text: string): readonly Instruction[] {
     })
 }
 
-/** `folder` must be empty. It gets one folder for each stage. Each stage begins with `variables`, as from its base image. */
+/**
+ * `folder` must be empty. It gets one folder for each stage. Each stage begins with `variables`, as from its base image.
+ * `shortcuts` replace the commands of RUN lines that a test need not repeat.
+ */
 export async function carryOut(
   context: string,
   dockerfile: string,
   folder: string,
   variables: Readonly<Record<string, string>> = {},
+  shortcuts: ReadonlyMap<string, (workdir: string) => Promise<void>> = new Map(),
 ): Promise<CarriedOutImage> {
   const stages = new Map<string, Stage>()
   // Docker prefers an ignore file that is named after the Dockerfile.
@@ -89,6 +93,7 @@ export async function carryOut(
       stages.set(title, stage)
       await mkdir(stage.root, { recursive: true })
     } else if (stage === undefined) throw new Error(`${dockerfile} begins with ${name}. It must begin with FROM.`)
+    else if (name === 'RUN' && shortcuts.has(text)) await shortcuts.get(text)?.(join(stage.root, stage.workdir))
     else await follow(stage, { name, text }, source, stages)
   }
   if (stage === undefined) throw new Error(`${dockerfile} has no stage. Write a FROM line.`)

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, syml
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { repository, run } from '../../../tickmesh/test/package/commands.ts'
-import { putTarball } from '../../../tickmesh/test/package/packed-package.ts'
+import { tarball as packedTarball } from '../../../tickmesh/test/package/shared-packages.ts'
 
 /** Calls `use` with the project's folder. Without a `tarball`, it packs this checkout. */
 export async function withProject<T>(tarball: string | undefined, use: (folder: string) => Promise<T>): Promise<T> {
@@ -11,7 +11,7 @@ export async function withProject<T>(tarball: string | undefined, use: (folder: 
   try {
     const [folder, installed] = [join(parent, 'dots'), join(parent, 'dots/node_modules/tickmesh')]
     mkdirSync(installed, { recursive: true })
-    await run(installed, ['tar', '--extract', '--strip-components=1', '--file', tarball ?? (await putTarball(parent))])
+    await run(installed, ['tar', '--extract', '--strip-components=1', '--file', tarball ?? (await packedTarball())])
     for (const name of readdirSync(join(repository, 'node_modules')))
       if (!/^(\.|@?tickmesh$)/.test(name))
         symlinkSync(join(repository, 'node_modules', name), join(folder, 'node_modules', name))

@@ -19,7 +19,7 @@ import { execFileSync } from 'node:child_process'
 import { cpus, loadavg } from 'node:os'
 import { starters as allStarters } from '../../../tickmesh/src/cli/starters.ts'
 import { shareOut } from '../../../tickmesh/src/commands/bench/workers.ts'
-import { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
+import { PackedGame } from '../../../tickmesh/test/package/packed-game.ts'
 import { round } from '../figures.ts'
 import { option, peekOption, readOptions } from '../options.ts'
 import { machineText } from '../peers/markdown-table.ts'
@@ -54,7 +54,8 @@ export async function run(args: readonly string[]): Promise<void> {
   })
   const plan = { ...given, warmUpSeconds: warmUp, node: node.path }
   progress('packing and installing Tickmesh')
-  const packed = await PackedPackage.install('tickmesh-cores-')
+  const packed = new PackedGame('tickmesh-cores-')
+  await packed.install()
   const results: Record<string, StarterResult> = {}
   try {
     progress('building the starters')
@@ -71,7 +72,7 @@ export async function run(args: readonly string[]): Promise<void> {
     const rows = Object.values(results).flatMap(({ cpu }) => cpu)
     if (rows.length > 0) console.log(`\n${cpuTable(rows)}\n\n${plan.seconds} s a row, on ${machineText(node.version)}.`)
     if (rows.some(({ problem }) => problem !== undefined)) process.exitCode = 1
-    await packed.remove()
+    packed.remove()
   }
   finish(args, { plan, ...results })
 }

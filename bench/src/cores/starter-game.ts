@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import type { PlayChoices } from '../../../tickmesh/src/commands/bench/bench-player.ts'
 import { IMAGE_VARIABLES } from '../../../tickmesh/src/commands/deploy/dockerfile.ts'
 import { run } from '../../../tickmesh/test/package/commands.ts'
-import type { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
+import type { PackedGame } from '../../../tickmesh/test/package/packed-game.ts'
 
 /** For the starters that play through faults: the entity that a player steers, and a change of its speed. */
 export const EDITS = new Map([
@@ -42,7 +42,7 @@ export class StarterGame {
     }
   }
 
-  static async create({ folder }: PackedPackage, name: string): Promise<StarterGame> {
+  static async create({ folder }: PackedGame, name: string): Promise<StarterGame> {
     const game = new StarterGame(name, folder)
     await run(folder, ['npx', 'tickmesh', 'new', name, '--starter', name])
     await run(game.folder, ['npm', 'install', '--prefer-offline'])

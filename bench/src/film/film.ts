@@ -11,7 +11,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { PackedPackage } from '../../../tickmesh/test/package/packed-package.ts'
+import { PackedGame } from '../../../tickmesh/test/package/packed-game.ts'
 import { StartedGame } from '../cores/started-game.ts'
 import { StarterGame } from '../cores/starter-game.ts'
 import { round } from '../figures.ts'
@@ -53,11 +53,12 @@ export async function run(args: readonly string[]): Promise<void> {
 }
 
 async function recordNewGame(): Promise<Frame[]> {
-  const packed = await PackedPackage.install('tickmesh-film-')
+  const packed = new PackedGame('tickmesh-film-')
+  await packed.install()
   try {
     return await record((await StarterGame.create(packed, 'dots')).folder)
   } finally {
-    await packed.remove()
+    packed.remove()
   }
 }
 

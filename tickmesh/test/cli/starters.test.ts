@@ -1,9 +1,11 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { copyStarter, nameProblem, starters } from '../../src/cli/starters.ts'
+import { readPackageFile } from '../../src/project/package-file.ts'
 
+const IMPORTED_PACKAGE = /(?<=\b(?:from |import |import\()')(?:@[\w.-]+\/)?\w[\w.-]*(?=['/])/g
 const folder = mkdtempSync(join(tmpdir(), 'starters ö '))
 afterAll(() => rmSync(folder, { recursive: true }))
 
@@ -55,4 +57,15 @@ describe('the starters', () => {
     }
     for (const name of ['http', 'node_modules', 'tickmesh']) expect(nameProblem(name)).toContain('already means')
   })
+})
+
+// With npm, such an import works as long as another package happens to need the same one.
+it.each(starters())('$name names each package that it imports in its package.json', (starter) => {
+  const { dependencies, devDependencies, optionalDependencies } = readPackageFile(starter.folder)
+  const named = { ...dependencies, ...devDependencies, ...optionalDependencies }
+  const imported = globSync('{.,src/**,test/**,level}/*.{ts,tsx,js}', { cwd: starter.folder }).flatMap(
+    (file) => readFileSync(join(starter.folder, file), 'utf8').match(IMPORTED_PACKAGE) ?? [],
+  )
+  expect(imported).toContain('tickmesh')
+  expect(imported.filter((name) => !(name in named))).toEqual([])
 })

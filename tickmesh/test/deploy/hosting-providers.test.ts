@@ -1,4 +1,4 @@
-/** The files for hosts, read as their formats. package/deploying.browser.release.test.ts runs them. */
+/** The files for hosts, read as their formats. package/deploying.cluster.browser.release.test.ts runs them. */
 
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,12 +1,10 @@
 /** Plays a platformer that was ported from Phaser 3's Arcade physics, with three scenes and a tilemap, in a workspace. */
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { repository } from './commands.ts'
 import { PackedWorkspace } from './packed-workspace.ts'
-
-vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 })
 
 const POLL = { timeout: 60_000 }
 const FILES = {
@@ -41,7 +39,7 @@ const workspace = new PackedWorkspace()
 let browser: Browser
 beforeAll(async () => {
   browser = await launchChromium()
-  await workspace.install({ game: join(import.meta.dirname, 'bricks'), files: FILES })
+  await workspace.setUp({ game: join(import.meta.dirname, 'bricks'), files: FILES })
 })
 afterAll(async () => {
   workspace.remove()
@@ -101,15 +99,15 @@ it('the ported game passes tickmesh check', async () => {
 it('a scene joins under tickmesh dev without errors or warnings about options', async () => {
   onTestFinished(() => workspace.stop())
   const errors: string[] = []
-  const page = await openTitle(await workspace.listen('tickmesh', 'dev'), errors)
+  const page = await openTitle(await workspace.listen(['tickmesh', 'dev', '--host', 'localhost']), errors)
   await page.keyboard.press('Enter')
   await expectDrawn([page], { heroes: [START] })
   expect(errors).toEqual([])
 })
 
-it('two players of the pruned image see each other, break a brick, finish, and play again', async () => {
-  await workspace.exec('tickmesh', 'deploy', 'fly')
-  const { url } = await workspace.startImage()
+it('two players of the built game see each other, break a brick, finish, and play again', async () => {
+  await workspace.exec('tickmesh', 'build')
+  const url = await workspace.listen(['tickmesh', 'start', '--host', 'localhost'])
   const errors: string[] = []
   const ann = await openTitle(url, errors)
   const bob = await openTitle(url, errors)

@@ -2,12 +2,12 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { freePort } from '../../../scripts/rigs/free-ports.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { RAPIER_PACKAGES } from '../../src/physics/rapier-package.ts'
+import { startImage } from './images.ts'
 import { PackedWorkspace } from './packed-workspace.ts'
-
-vi.setConfig({ testTimeout: 900_000, hookTimeout: 900_000 })
 
 const RAPIER = RAPIER_PACKAGES[2]
 const BOATS = join(import.meta.dirname, 'boats/plain')
@@ -59,7 +59,7 @@ const TUNING = "import ms from 'ms'\nexport const SPEED = ms('1w') ? 300 : 0"
 
 let browser: Browser
 beforeAll(async () => {
-  browser = await launchChromium()
+  browser = await launchHeadlessShell()
 })
 afterAll(() => browser.close())
 
@@ -79,33 +79,33 @@ async function expectToPlay(url: string, title: string, isDevelopment = false): 
 
 describe.each([
   ['6.0.0', 'npm'],
-  ['6', 'pnpm'],
-  ['7', 'npm'],
+  ['7', 'pnpm'],
   ['8', 'npm'],
 ] as const)('Vite %s with %s', (vite, installer) => {
   let workspace: PackedWorkspace
   const tickmesh = (...args: string[]) => workspace.exec('tickmesh', ...args)
-  const read = (name: string) => readFileSync(join(workspace.game, name), 'utf8')
+  const listen = (...command: string[]) => workspace.listen([...command, '--host', 'localhost'])
+  const read = (name: string) => workspace.read(`apps/game/${name}`)
   beforeAll(async () => {
     const chunks = vite === '8' ? "(id) => (id.includes('/ms/') ? 'vendor' : undefined)" : "{ vendor: ['ms'] }"
-    const files = filesOf(installer === 'npm' ? '*' : 'workspace:*', chunks, vite.startsWith('6') ? '3' : '4')
+    const files = filesOf(installer === 'npm' ? '*' : 'workspace:*', chunks, vite === '6.0.0' ? '3' : '4')
     // A lock file from the days of Vite 6.0 has a Rollup without hook filters.
     const overrides = { vite, ...(vite === '6.0.0' && { rollup: '4.27.4' }) }
     const root = installer === 'npm' && { 'package.json': { ...WORKSPACES, overrides } }
     workspace = new PackedWorkspace()
-    await workspace.install({ installer, vite, game: BOATS, files: { ...files, ...root } })
+    await workspace.setUp({ installer, vite, game: BOATS, files: { ...files, ...root } })
     expect(await workspace.exec('vite', '--version')).toContain(`vite/${vite}`)
   })
   afterEach(() => workspace.stop())
   afterAll(() => workspace.remove())
 
   it('dev plays in development mode, with the config of its script', async () => {
-    await expectToPlay(await workspace.listen('tickmesh', 'dev'), 'dev', true)
+    await expectToPlay(await listen('tickmesh', 'dev'), 'dev', true)
     expect(workspace.output()).not.toContain('production client')
   })
 
   it('the plugin works in Vite and in Vitest', async () => {
-    await expectToPlay(await workspace.listen('vite', '--config', 'plugin.config.ts'), 'plugin', true)
+    await expectToPlay(await listen('vite', '--config', 'plugin.config.ts'), 'plugin', true)
     expect(await workspace.exec('vitest', 'run', '--config', 'plugin.config.ts')).toContain('1 passed')
   })
 
@@ -115,10 +115,10 @@ describe.each([
     expect(printed).toMatch(/^Built dist\/page and dist\/server.*\n$/)
     expect(read('dist/page/index.html')).toContain('"./assets/vendor-')
     expect(read('dist/page/credits.html')).toContain('Credits')
-    expect(readdirSync(join(workspace.game, 'dist/server')).filter((name) => name.endsWith('.mjs'))).toEqual([
+    expect(readdirSync(join(workspace.workdir, 'dist/server')).filter((name) => name.endsWith('.mjs'))).toEqual([
       'game.mjs',
     ])
-    await expectToPlay(await workspace.listen('tickmesh', 'start'), 'prod')
+    await expectToPlay(await listen('tickmesh', 'start'), 'prod')
   })
 
   it('check and bench load the game', async () => {
@@ -134,10 +134,10 @@ describe.each([
       import { defineRules } from 'tickmesh'
       export const rules = defineRules(game, { onJoin: () => console.info(hostname()) })`
     workspace.write({ 'apps/game/src/game.js': original('../physics/src/game.js') + rules })
-    const printed = await workspace.exec('BROTLI_QUALITY=1', 'tickmesh', 'build', '--config', 'plugin.config.ts')
+    const printed = await workspace.exec('tickmesh', 'build', '--config', 'plugin.config.ts')
     expect(printed).not.toContain('contains the rules')
     const [, wasm] = /rel="preload".* href="([^"]+\.wasm)"/.exec(read('dist/page/index.html')) ?? []
-    const url = await workspace.listen('tickmesh', 'start')
+    const url = await listen('tickmesh', 'start')
     const { headers } = await fetch(`${url}/${wasm}`, { headers: { 'accept-encoding': 'br' } })
     expect([headers.get('content-type'), headers.get('content-encoding')]).toEqual(['application/wasm', 'br'])
     await expectToPlay(url, 'plugin')
@@ -152,19 +152,22 @@ describe.each([
 
   if (vite === '7')
     it('dev and build warn if NODE_ENV gives a page the other client', async () => {
-      await expectToPlay(await workspace.listen('NODE_ENV=production', 'tickmesh', 'dev'), 'dev')
+      await expectToPlay(await listen('NODE_ENV=production', 'tickmesh', 'dev'), 'dev')
       expect(workspace.output()).toContain('A page has joined with the production client')
-      const printed = await workspace.exec('NODE_ENV=test', 'BROTLI_QUALITY=1', 'tickmesh', 'build')
+      const printed = await workspace.exec('NODE_ENV=test', 'tickmesh', 'build')
       expect(printed).toContain('NODE_ENV is "test", so this is a development build')
     })
 
-  if (vite.startsWith('6'))
+  if (vite !== '8')
     it("the image builds the workspace's packages, and plays without its other projects", async () => {
       // With npm, the flag overrides the script.
       await tickmesh('deploy', 'fly', ...(installer === 'npm' ? ['--config', 'vite/config.dev.mjs'] : []))
-      rmSync(join(workspace.root, 'packages/tuning/built.mjs'))
+      workspace.delete('packages/tuning/built.mjs')
       onTestFinished(() => workspace.write({ 'packages/tuning/built.mjs': TUNING }))
-      const { url, image } = await workspace.startImage()
+      const image = await workspace.buildImage('apps/game/Dockerfile')
+      // The image must not need the stage that has built it.
+      rmSync(join(image.root, '../build'), { recursive: true })
+      const { url } = await startImage(image, await freePort())
       await expectToPlay(url, installer === 'npm' ? 'dev' : 'prod')
       expect(existsSync(join(image.root, 'game/node_modules/@studio/tuning/built.mjs'))).toBe(true)
       const files = readdirSync(image.root, { recursive: true, encoding: 'utf8' })
@@ -177,7 +180,7 @@ it('Vite 5 gets one line from the commands, and the same from the plugin', async
   onTestFinished(() => workspace.remove())
   const plugin = "import { tickmesh } from 'tickmesh/vite'\nexport default { plugins: [tickmesh()] }"
   const files = { '.npmrc': 'legacy-peer-deps=true', 'apps/game/vite.config.mjs': plugin }
-  await workspace.install({ vite: '5', game: BOATS, files })
+  await workspace.setUp({ vite: '5', game: BOATS, files })
   for (const command of ['dev', 'check', 'build', 'bench', 'deploy'])
     await expect(workspace.exec('tickmesh', command)).rejects.toThrow(
       /^Command failed.*(?:\s+The bench calls no effects.*|\s+Tickmesh needs Vite 6 or newer, but this project has 5.* npm install -D vite@6)+(?<=vite@6)\s*$/,

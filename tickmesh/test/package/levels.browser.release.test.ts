@@ -1,16 +1,11 @@
 /** An author's game whose rooms load a Tiled map of 1,000 × 1,000 tiles from a file, with the packed package, in Chromium. */
-import { mkdir, rm, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
 import { deflateSync } from 'node:zlib'
 import type { Browser } from 'playwright-core'
 import { SeededRandom } from 'tickmesh'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
-import { freePort } from '../../../scripts/rigs/free-ports.ts'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
+import { PackedGame } from './packed-game.ts'
 
-const SLOW = 600_000
 const SIDE = 1_000
 
 const GAME = `
@@ -90,35 +85,27 @@ function tiledFile(): string {
   })
 }
 
-let packed: PackedPackage
+const game = new PackedGame('levels ')
 let browser: Browser
-let folder: string
 
 beforeAll(async () => {
-  packed = await PackedPackage.install('levels ')
-  folder = join(packed.folder, 'lands')
-  await run(packed.folder, ['npx', 'tickmesh', 'new', 'lands', '--starter', 'dots'])
-  await run(folder, ['npm', 'install'])
-  for (const old of ['src', 'test']) await rm(join(folder, old), { recursive: true })
-  await mkdir(join(folder, 'src'))
-  const files = { 'game.ts': GAME, 'server.ts': SERVER, 'page.ts': PAGE, 'land.tmj': tiledFile() }
-  for (const [name, text] of Object.entries(files)) await writeFile(join(folder, 'src', name), text)
-  await run(folder, ['npm', 'run', 'build'])
-  browser = await launchChromium()
-}, SLOW)
-
-afterEach(() => packed.stop())
-
+  await game.create('dots')
+  await game.install()
+  game.delete('src', 'test')
+  game.write({ 'src/game.ts': GAME, 'src/server.ts': SERVER, 'src/page.ts': PAGE, 'src/land.tmj': tiledFile() })
+  await game.exec('tickmesh', 'build')
+  browser = await launchHeadlessShell()
+})
+afterEach(() => game.stop())
 afterAll(async () => {
   await browser?.close()
-  await packed?.remove()
+  game.remove()
 })
 
 it.each(['dev', 'start'])(
-  'under npm run %s, a page gets the level of its room, and then that of the next one',
-  async (script) => {
-    const port = await freePort()
-    const url = await packed.serve(folder, port, ['npm', 'run', script, '--', '--port', String(port)])
+  'under tickmesh %s, a page gets the level of its room, and then that of the next one',
+  async (command) => {
+    const url = await game.listen(['tickmesh', command])
     const page = await browser.newPage()
     const problems: string[] = []
     page.on('pageerror', (error) => problems.push(String(error)))
@@ -129,5 +116,4 @@ it.each(['dev', 'start'])(
     expect(problems).toEqual([])
     await page.close()
   },
-  SLOW,
 )

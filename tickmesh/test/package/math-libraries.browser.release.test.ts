@@ -1,13 +1,7 @@
 /** A game from the packed package whose step calls three.js and Phaser, in each way that an author runs it. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
-import { freePort } from '../../../scripts/rigs/free-ports.ts'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { repository, run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
-
-const TICKMESH = [process.execPath, 'node_modules/tickmesh/bin/tickmesh.js']
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
+import { PackedGame } from './packed-game.ts'
 
 /** Page, server and test import `early` before the game, and the page's build gives it a chunk of its own. */
 const FILES = {
@@ -60,34 +54,18 @@ const FILES = {
     })`,
 }
 
-let packed: PackedPackage
+const packed = new PackedGame()
 
 beforeAll(async () => {
-  packed = await PackedPackage.install('tickmesh-math-')
-  for (const [name, text] of Object.entries(FILES)) {
-    mkdirSync(dirname(join(packed.folder, name)), { recursive: true })
-    writeFileSync(join(packed.folder, name), text.replaceAll('\n    ', '\n'))
-  }
-  const asHere = (name: string) =>
-    `${name}@${JSON.parse(readFileSync(join(repository, 'node_modules', name, 'package.json'), 'utf8')).version}`
-  const packages = ['three', 'phaser', 'vite', 'vitest'].map(asHere)
-  await run(packed.folder, ['npm', 'install', '--save-dev', '--install-links', './early', ...packages])
-}, 600_000)
-
+  for (const [name, text] of Object.entries(FILES)) packed.write({ [name]: text.replaceAll('\n    ', '\n') })
+  await packed.install('--save-dev', '--install-links', './early', 'three', 'phaser', 'vite', 'vitest')
+})
 afterEach(() => packed.stop())
 afterAll(() => packed.remove())
 
 async function expectToPlay(command: string): Promise<void> {
-  const port = await freePort()
-  const url = await packed.serve(packed.folder, port, [
-    ...TICKMESH,
-    command,
-    '--port',
-    String(port),
-    '--record',
-    command,
-  ])
-  const browser = await launchChromium()
+  const url = await packed.listen(['tickmesh', command, '--record', command])
+  const browser = await launchHeadlessShell()
   onTestFinished(() => browser.close())
   const page = await browser.newPage()
   const errors = new Set<string>()
@@ -98,19 +76,19 @@ async function expectToPlay(command: string): Promise<void> {
   await expect.poll(shown, { timeout: 40_000 }).toEqual(['42,42,42'])
   await page.close()
   await packed.stopGently()
-  expect(await run(packed.folder, [...TICKMESH, 'replay', '--check', command])).toMatch(/\d ticks/)
+  expect(await packed.exec('tickmesh', 'replay', '--check', command)).toMatch(/\d ticks/)
 }
 
 it('plays under dev, online, offline and in a replay', () => expectToPlay('dev'))
 
 it('passes its test and tickmesh check', async () => {
-  expect(await run(packed.folder, ['npx', 'vitest', 'run'])).toContain('1 passed')
-  expect(await run(packed.folder, [...TICKMESH, 'check', '--seconds', '1'])).not.toContain('NON_DETERMINISTIC')
+  expect(await packed.exec('vitest', 'run')).toContain('1 passed')
+  expect(await packed.exec('tickmesh', 'check', '--seconds', '1')).not.toContain('NON_DETERMINISTIC')
 })
 
 it('plays when built, online, offline and in a replay, without its sources and devDependencies', async () => {
-  await run(packed.folder, [...TICKMESH, 'build'])
-  await run(packed.folder, ['npm', 'prune', '--omit=dev'])
-  rmSync(join(packed.folder, 'src'), { recursive: true })
+  await packed.exec('tickmesh', 'build')
+  await packed.exec('npm', 'prune', '--omit=dev')
+  packed.delete('src')
   await expectToPlay('start')
 })

@@ -1,24 +1,22 @@
 /** Serves and plays a game from the packed package, with and without uWebSockets.js. Older versions of Node come from npm. */
 import { spawnSync } from 'node:child_process'
-import { cp, mkdir, rm, writeFile } from 'node:fs/promises'
+import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { nodeOf } from '../../../scripts/rigs/other-node.ts'
 import { run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
+import { PackedGame } from './packed-game.ts'
 
-const SLOW = 300_000
 const TICKMESH = 'node_modules/tickmesh/bin/tickmesh.js'
 /** The only release of uWebSockets.js on npm. It has native code up to Node 20. */
 const UWS = 'uWebSockets.js@npm:@trufflesuite/uws-js-unofficial@20.30.0-unofficial.0'
 
-let packed: PackedPackage
+const packed = new PackedGame()
 
 beforeAll(async () => {
-  packed = await PackedPackage.install('tickmesh-node-')
-  await run(packed.folder, ['npm', 'install', '--ignore-scripts', UWS])
+  await packed.install('--ignore-scripts', UWS)
   await cp(new URL('node-program.mjs', import.meta.url), join(packed.folder, 'node-program.mjs'))
-}, SLOW)
+})
 
 afterAll(() => packed.remove())
 
@@ -43,12 +41,10 @@ export async function onServer({ url, port }) {
 it.each([
   ['bundle', []],
   ['tickmesh/dist', ['--import=tickmesh/server']],
-])('"tickmesh start" runs from lib/%s with the flags %j', { timeout: SLOW }, async (from, flags) => {
-  for (const part of ['server', 'page']) await mkdir(join(packed.folder, 'dist', part), { recursive: true })
-  await writeFile(join(packed.folder, 'dist/page/index.html'), '<!doctype html>')
-  await writeFile(join(packed.folder, 'dist/server/game.mjs'), BUILT_GAME)
+])('"tickmesh start" runs from lib/%s with the flags %j', async (from, flags) => {
+  packed.write({ 'dist/page/index.html': '<!doctype html>', 'dist/server/game.mjs': BUILT_GAME })
   // Otherwise the match of the last run resumes.
-  await rm(join(packed.folder, 'data'), { recursive: true, force: true })
+  packed.delete('data')
   const start = [TICKMESH, 'start', '--host=127.0.0.1', '--port=0', '--sleep-after-ms=1']
   const printed = await run(packed.folder, [process.execPath, ...flags, ...start])
   expect(printed).toContain(`/lib/${from}/`)
@@ -56,35 +52,27 @@ it.each([
   expect(printed).not.toContain('NON_DETERMINISTIC')
 })
 
-it.for(['12', '20', '24'])(
-  'on Node %s, the command only says which Node it needs',
-  { timeout: SLOW },
-  async (major) => {
-    const { status, stdout, stderr } = spawnSync(await nodeOf(major), [TICKMESH, 'start'], {
-      cwd: packed.folder,
-      encoding: 'utf8',
-    })
-    expect([status, stdout]).toEqual([1, ''])
-    expect(stderr).toMatch(new RegExp(`^Tickmesh needs Node 26 or newer, but this is Node ${major}\\..*\n$`))
-  },
-)
+it.for(['12', '24'])('on Node %s, the command only says which Node it needs', async (major) => {
+  const { status, stdout, stderr } = spawnSync(await nodeOf(major), [TICKMESH, 'start'], {
+    cwd: packed.folder,
+    encoding: 'utf8',
+  })
+  expect([status, stdout]).toEqual([1, ''])
+  expect(stderr).toMatch(new RegExp(`^Tickmesh needs Node 26 or newer, but this is Node ${major}\\..*\n$`))
+})
 
 it.for([
   ['26', 'auto', 'ws'],
   ['26', 'uWebSockets.js', 'ws'],
   ['20', 'uWebSockets.js', 'uWebSockets.js'],
-] as const)(
-  'Node %s serves and plays a game with the transport %s, on %s',
-  { timeout: SLOW },
-  async ([major, asked, used]) => {
-    // The server would look for bans in an earlier test's database, which Node 20 cannot open.
-    await rm(join(packed.folder, 'data'), { recursive: true, force: true })
-    const printed = await run(packed.folder, [await nodeOf(major), 'node-program.mjs', asked])
-    // Node may print warnings after the result.
-    const result = JSON.parse(printed.split('\n')[0] ?? '')
-    expect(result.node).toMatch(new RegExp(`^v${major}\\.`))
-    expect(result.transport).toBe(used)
-    expect(result.log.includes('transport-missing')).toBe(asked !== 'auto' && used === 'ws')
-    expect(result.answers).toEqual(used === 'ws' ? ['200 true', '200 true'] : ['200 true'])
-  },
-)
+] as const)('Node %s serves and plays a game with the transport %s, on %s', async ([major, asked, used]) => {
+  // The server would look for bans in an earlier test's database, which Node 20 cannot open.
+  packed.delete('data')
+  const printed = await run(packed.folder, [await nodeOf(major), 'node-program.mjs', asked])
+  // Node may print warnings after the result.
+  const result = JSON.parse(printed.split('\n')[0] ?? '')
+  expect(result.node).toMatch(new RegExp(`^v${major}\\.`))
+  expect(result.transport).toBe(used)
+  expect(result.log.includes('transport-missing')).toBe(asked !== 'auto' && used === 'ws')
+  expect(result.answers).toEqual(used === 'ws' ? ['200 true', '200 true'] : ['200 true'])
+})

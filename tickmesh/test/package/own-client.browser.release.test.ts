@@ -1,26 +1,21 @@
 /** Plays the manual's projects whose client Vite does not build, from the packed package: with webpack, and with no bundler. */
 import { existsSync } from 'node:fs'
-import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { carryOut } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
-import { repository, run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
+import { repository } from './commands.ts'
+import { startImage } from './images.ts'
+import { type Files, PackedGame } from './packed-game.ts'
 
-const SLOW = 600_000
 const SOON = { timeout: 60_000 }
-const VITE = 'vite@8.3.8'
 const WEBPACK = ['webpack@5.114.5', 'webpack-cli@7.3.4', 'webpack-dev-server@5.2.7']
 
-let packed: PackedPackage
 let browser: Browser
-let scratch: string
 /** The project of the running suite. */
-let game: string
+let game: PackedGame
 
 /** The code blocks of a manual page, by the file names in their labels. */
 async function filesOf(page: string): Promise<Record<string, string>> {
@@ -30,35 +25,23 @@ async function filesOf(page: string): Promise<Record<string, string>> {
   )
 }
 
-async function write(files: Readonly<Record<string, string>>): Promise<void> {
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(dirname(join(game, name)), { recursive: true })
-    await writeFile(join(game, name), text)
-  }
-}
-
-async function create(name: string, files: Readonly<Record<string, string>>): Promise<void> {
-  game = join(scratch, name)
-  await write(files)
-  await cp(packed.tarball, join(game, 'tickmesh.tgz'))
-  await run(game, ['npm', 'install', './tickmesh.tgz'])
+async function create(files: Files, ...packages: readonly string[]): Promise<void> {
+  game = new PackedGame()
+  game.write(files)
+  await game.install('--save-dev', ...packages)
 }
 
 /** The file gets its old text back after the test. */
-async function edit(name: string, from: string, to: string): Promise<void> {
-  const text = await readFile(join(game, name), 'utf8')
+function edit(name: string, from: string, to: string): void {
+  const text = game.read(name)
   expect(text).toContain(from)
-  onTestFinished(() => write({ [name]: text }))
-  await write({ [name]: text.replace(from, to) })
+  onTestFinished(() => game.write({ [name]: text }))
+  game.write({ [name]: text.replace(from, to) })
 }
 
-const tickmesh = (...args: string[]) => run(game, ['npx', 'tickmesh', ...args])
+const tickmesh = (...args: string[]) => game.exec('tickmesh', ...args)
+const serve = (...command: string[]) => game.listen(command)
 const statusOf = async (url: string) => (await fetch(url)).status
-
-async function serve(...command: string[]): Promise<string> {
-  const port = await freePort()
-  return packed.serve(game, port, ['npx', ...command, '--port', `${port}`])
-}
 
 /** `said` has the page's warnings and errors. The page notes where it draws each boat. */
 async function open(url: string): Promise<{ page: Page; said: string[] }> {
@@ -92,43 +75,35 @@ async function expectToPlay(url: string): Promise<void> {
 async function expectLiveEdits(url: string, gameFile: string, pageFile: string): Promise<void> {
   const { page, said } = await open(url)
   await expect.poll(() => boatsIn(page), SOON).toContain(100)
-  await edit('src/server.js', 'onJoin:', 'onTick(room) { for (const boat of room.world.boat) boat.x = 333 },\nonJoin:')
+  edit('src/server.js', 'onJoin:', 'onTick(room) { for (const boat of room.world.boat) boat.x = 333 },\nonJoin:')
   await expect.poll(() => boatsIn(page), SOON).toContain(333)
   await page.evaluate('globalThis.isOld = true')
-  await edit(gameFile, 'fields: {', 'fields: { z: fixed(0, 9, 1),')
+  edit(gameFile, 'fields: {', 'fields: { z: fixed(0, 9, 1),')
   await expect.poll(() => page.evaluate('globalThis.isOld').catch(() => true), SOON).toBeUndefined()
   await expect.poll(() => boatsIn(page), SOON).toContain(333)
-  await edit(pageFile, 'resumeAfterReload', 'resumeAfterRelaod')
+  edit(pageFile, 'resumeAfterReload', 'resumeAfterRelaod')
   await expect.poll(() => said.join(), SOON).toContain('resumeAfterRelaod')
 }
 
 beforeAll(async () => {
-  packed = await PackedPackage.install('own-client-')
-  // Inside `packed.folder`, a project would find packages that it has not installed.
-  scratch = await realpath(await mkdtemp(join(tmpdir(), 'own-client-games-')))
   browser = await launchHeadlessShell()
-}, SLOW)
-
+})
 afterEach(async () => {
   for (const context of browser.contexts()) await context.close()
-  packed.stop()
-  await rm(join(game, 'data'), { recursive: true, force: true, maxRetries: 3 })
-}, SLOW)
+  game.stop()
+  game.delete('data')
+})
+afterAll(() => browser?.close())
 
-afterAll(async () => {
-  await browser?.close()
-  await packed?.remove()
-  await rm(scratch, { recursive: true, force: true, maxRetries: 3 })
-}, SLOW)
-
-describe('a client without a bundler', { timeout: SLOW }, () => {
+describe('a client without a bundler', () => {
   let withoutVite = ''
 
   beforeAll(async () => {
-    await create('plain', await filesOf('no-bundler.md'))
+    await create(await filesOf('no-bundler.md'))
     withoutVite = await tickmesh('build').catch(String)
-    await run(game, ['npm', 'install', '-D', VITE])
-  }, SLOW)
+    await game.exec('npm', 'install', '-D', 'vite')
+  })
+  afterAll(() => game.remove())
 
   it('is told to install Vite for the server', () => {
     expect(withoutVite).toContain('This command needs Vite, which is not installed. Run: npm install -D vite')
@@ -137,13 +112,13 @@ describe('a client without a bundler', { timeout: SLOW }, () => {
   it('plays under dev, with development checks, and follows edits', async () => {
     const url = await serve('tickmesh', 'dev')
     await expectToPlay(url)
-    for (const path of ['src/server.js', 'package.json', `@fs${game}/src/server.js`])
+    for (const path of ['src/server.js', 'package.json', `@fs${game.folder}/src/server.js`])
       expect(await statusOf(`${url}/${path}`)).toBe(404)
     await expectLiveEdits(url, 'public/game.js', 'public/index.html')
   })
 
   it('plays in production, without development checks', async () => {
-    await edit('public/index.html', 'resumeAfterReload', 'resumeAfterRelaod: true, resumeAfterReload')
+    edit('public/index.html', 'resumeAfterReload', 'resumeAfterRelaod: true, resumeAfterReload')
     await tickmesh('build')
     const url = await serve('tickmesh', 'start')
     await expectToPlay(url)
@@ -153,57 +128,50 @@ describe('a client without a bundler', { timeout: SLOW }, () => {
   })
 })
 
-describe('a client that webpack builds', { timeout: SLOW }, () => {
+describe('a client that webpack builds', () => {
   beforeAll(async () => {
     const plain = await filesOf('no-bundler.md')
     const [, script = ''] = /<script type="module">([\s\S]*)<\/script>/.exec(plain['public/index.html'] ?? '') ?? []
-    await create('webpack', {
+    const files = {
       ...(await filesOf('own-bundler.md')),
       'dist/index.html': '<!doctype html><link rel="icon" href="data:," /><script defer src="main.js"></script>',
       'src/page.js': script.replace("game, 'tickmesh'", "game, '/tickmesh'"),
       'src/game.js': plain['public/game.js'] ?? '',
       'src/server.js': plain['src/server.js']?.replace('../public/', './') ?? '',
-    })
-    await run(game, ['npm', 'install', '-D', VITE, ...WEBPACK])
-    await run(game, ['npm', 'run', 'build'])
-  }, SLOW)
+    }
+    await create(files, 'vite', ...WEBPACK)
+    await game.exec('npm', 'run', 'build')
+  })
+  afterAll(() => game.remove())
 
   it("plays through webpack's dev server, with development checks, and follows edits", async () => {
-    await edit('webpack.config.cjs', 'http://localhost:5173', await serve('tickmesh', 'dev'))
+    edit('webpack.config.cjs', 'http://localhost:5173', await serve('tickmesh', 'dev'))
     const url = await serve('webpack', 'serve', '--mode', 'development')
     await expectToPlay(url)
     await expectLiveEdits(url, 'src/game.js', 'src/page.js')
   })
 
   it('reloads into its seat after an edit of a level that only the server reads', async () => {
-    await write({ 'src/sea.json': '{ "depth": 1 }' })
-    await edit(
-      'src/game.js',
-      'export const game = defineGame({',
-      `import { level } from 'tickmesh'\n$& level: level(),`,
-    )
+    game.write({ 'src/sea.json': '{ "depth": 1 }' })
+    edit('src/game.js', 'export const game = defineGame({', `import { level } from 'tickmesh'\n$& level: level(),`)
     const withLevel = 'onCreate: (room) => room.setLevel(sea), upgrade: { level: () => sea },'
-    await edit(
-      'src/server.js',
-      'export const rules = defineRules(game, {',
-      `import sea from './sea.json'\n$& ${withLevel}`,
-    )
+    edit('src/server.js', 'export const rules = defineRules(game, {', `import sea from './sea.json'\n$& ${withLevel}`)
     // The page asks for no reload for a new version, and a new player after an ordinary reload.
-    await edit('src/page.js', 'resumeAfterReload: true', "resumeAfterReload: false, reloadWhen: 'asked'")
-    await edit('webpack.config.cjs', 'http://localhost:5173', await serve('tickmesh', 'dev'))
+    edit('src/page.js', 'resumeAfterReload: true', "resumeAfterReload: false, reloadWhen: 'asked'")
+    edit('webpack.config.cjs', 'http://localhost:5173', await serve('tickmesh', 'dev'))
     const { page } = await open(await serve('webpack', 'serve', '--mode', 'development'))
     const state = 'tickmesh.rooms.map((room) => [room.level.depth, room.players.get(room.seat).id]).at(-1)'
     const read = () => page.evaluate<[number, string] | undefined>(state).catch(() => undefined)
     await expect.poll(read, SOON).toEqual([1, expect.any(String)])
     const [, playerId] = (await read()) ?? []
-    await edit('src/sea.json', '1', '2')
+    edit('src/sea.json', '1', '2')
     await expect.poll(read, SOON).toEqual([2, playerId])
   })
 
   it('is served by dev without a dev server of its own, and reloads when its folder changes', async () => {
     const { page } = await open(await serve('tickmesh', 'dev'))
     await expect.poll(() => boatsIn(page), SOON).toContain(100)
-    await edit('dist/index.html', '<link', '<title>Edited</title><link')
+    edit('dist/index.html', '<link', '<title>Edited</title><link')
     await expect.poll(() => page.title().catch(String), SOON).toBe('Edited')
   })
 
@@ -215,30 +183,24 @@ describe('a client that webpack builds', { timeout: SLOW }, () => {
   })
 
   it.each([[[]], [['--shards', '2']]])('plays from another host, with start %j', async (flags) => {
-    await edit('package.json', '"clientDir": "dist"', '"clientDir": false')
-    const port = await freePort()
-    const command = ['npx', 'tickmesh', 'start', '--port', `${port}`, ...flags]
-    const server = await packed.serve(game, port, command, '/healthz')
-    await expect.poll(packed.output, SOON).toContain('without a client')
+    edit('package.json', '"clientDir": "dist"', '"clientDir": false')
+    const server = await game.listen(['tickmesh', 'start', ...flags], '/healthz')
+    await expect.poll(game.output, SOON).toContain('without a client')
     expect(await statusOf(`${server}/index.html`)).not.toBe(200)
-    await edit('src/page.js', "'/tickmesh'", `'${server}/tickmesh'`)
+    edit('src/page.js', "'/tickmesh'", `'${server}/tickmesh'`)
     await expectToPlay(await serve('webpack', 'serve', '--mode', 'development'))
   })
 
   it("does not start if the journals would be in the client's folder", async () => {
     await expect(tickmesh('start', '--matches-dir', 'dist/matches')).rejects.toThrow('every player can download')
-    expect(existsSync(join(game, 'dist/matches'))).toBe(false)
+    expect(existsSync(join(game.folder, 'dist/matches'))).toBe(false)
   })
 
   it('plays from the image of tickmesh deploy', async () => {
-    await edit('package.json', ' && tickmesh build', '')
+    edit('package.json', ' && tickmesh build', '')
     await tickmesh('deploy', 'compose', '--domain', 'game.example.com')
-    const image = await carryOut(game, 'Dockerfile', await mkdtemp(join(scratch, 'image-')))
-    const port = await freePort()
-    const server = image.start([], { PORT: `${port}` })
-    onTestFinished(() => void server.kill('SIGKILL'))
-    await expect.poll(() => statusOf(`http://localhost:${port}`).catch(String), SOON).toBe(200)
-    await expectToPlay(`http://localhost:${port}`)
+    const { url } = await startImage(await game.buildLinkedImage(), await freePort())
+    await expectToPlay(url)
   })
 
   it('works with the other commands', async () => {
@@ -250,7 +212,7 @@ describe('a client that webpack builds', { timeout: SLOW }, () => {
   })
 
   it('is told what to declare', async () => {
-    await edit('package.json', '"clientDir"', '"other"')
+    edit('package.json', '"clientDir"', '"other"')
     await expect(tickmesh('build')).rejects.toThrow('npm pkg set tickmesh.clientDir=dist')
   })
 })

@@ -1,7 +1,6 @@
 /** A single server on Bun and on Deno, from the packed package, with the commands of the docs. Its players run on Node. */
 import { once } from 'node:events'
-import { cp, rm, writeFile } from 'node:fs/promises'
-import { join as joinPath } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { join } from 'tickmesh/client'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
@@ -9,9 +8,8 @@ import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { game } from './coin-game.ts'
 import { run } from './commands.ts'
 import { otherProgram } from './other-programs.ts'
-import { PackedPackage } from './packed-package.ts'
+import { PackedGame } from './packed-game.ts'
 
-const SLOW = 300_000
 const PATIENT = { timeout: 20_000 }
 const OWN_SERVER = `import { readSettings, serve, stopOnSignals } from 'tickmesh/server'
 import { game, rules } from './src/game.ts'
@@ -20,45 +18,35 @@ const handleRequest = (_request, response) => response.end()
 stopOnSignals(await serve(game, rules, readSettings(process.argv.slice(2), process.env, { handleRequest })))
 `
 
-let packed: PackedPackage
+const packed = new PackedGame()
 beforeAll(async () => {
-  packed = await PackedPackage.install('tickmesh-runtimes-')
-  const { folder } = packed
-  await run(folder, ['npm', 'install', '--ignore-scripts', 'vite@8', 'node-datachannel@0.34'])
-  await run(folder, ['npm', 'pkg', 'set', 'type=module', 'scripts.start=tickmesh start'])
-  await cp(new URL('coin-game.ts', import.meta.url), joinPath(folder, 'src', 'game.ts'))
-  await writeFile(joinPath(folder, 'index.html'), '<!doctype html>')
-  await writeFile(joinPath(folder, 'server.ts'), OWN_SERVER)
-  await run(folder, ['npx', 'tickmesh', 'build'])
-}, SLOW)
+  packed.write({
+    'package.json': { type: 'module', scripts: { start: 'tickmesh start' } },
+    'src/game.ts': readFileSync(new URL('coin-game.ts', import.meta.url), 'utf8'),
+    'index.html': '<!doctype html>',
+    'server.ts': OWN_SERVER,
+  })
+  await packed.install('vite', 'node-datachannel')
+  await packed.exec('tickmesh', 'build')
+})
 afterEach(() => packed.stop())
-afterAll(() => packed.remove(), SLOW)
+afterAll(() => packed.remove())
 
 describe.each([
   { name: 'Bun', built: ['--bun', 'run', 'start'], own: ['--no-env-file', 'server.ts'] },
   { name: 'Deno', built: ['task', 'start'], own: ['run', '-A', 'server.ts'] },
-] as const)('a server on $name', { timeout: SLOW }, ({ name, ...commands }) => {
+] as const)('a server on $name', ({ name, ...commands }) => {
   let runtime: string[]
   beforeAll(async () => {
-    runtime = await otherProgram(name, packed.folder)
+    runtime = await otherProgram(name)
     // The other runtime's killed servers have left matches that belong to its database.
-    await rm(joinPath(packed.folder, 'data'), { recursive: true, force: true })
-  }, SLOW)
+    packed.delete('data')
+  })
 
   async function start(kind: keyof typeof commands, ...flags: string[]): Promise<string> {
     const port = await freePort()
-    const all = [
-      '--host',
-      '127.0.0.1',
-      '--port',
-      `${port}`,
-      '--database',
-      `data/${name}-${kind}.db`,
-      '--drain-ms',
-      '300',
-      ...flags,
-    ]
-    await packed.serve(packed.folder, port, [...runtime, ...commands[kind], ...all])
+    const all = `--host 127.0.0.1 --port ${port} --database data/${name}-${kind}.db --drain-ms 300`.split(' ')
+    await packed.serve(packed.folder, port, [...runtime, ...commands[kind], ...all, ...flags])
     return `ws://127.0.0.1:${port}/tickmesh`
   }
 
@@ -114,11 +102,10 @@ describe.each([
   })
 })
 
-it('warns if Bun has loaded the variables of development', { timeout: SLOW }, async (context) => {
-  const file = joinPath(packed.folder, '.env.development')
-  await writeFile(file, 'SECRET=test\n')
-  context.onTestFinished(() => rm(file))
-  const bun = await otherProgram('Bun', packed.folder)
+it('warns if Bun has loaded the variables of development', async (context) => {
+  packed.write({ '.env.development': 'SECRET=test\n' })
+  context.onTestFinished(() => packed.delete('.env.development'))
+  const bun = await otherProgram('Bun')
   // The wrong flag ends the server after it has loaded the game.
   const output = (...words: string[]) => run(packed.folder, [...bun, ...words, 'start', '--wrong']).catch(String)
   const program = 'node_modules/tickmesh/bin/tickmesh.js'

@@ -2,6 +2,14 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { run } from './commands.ts'
+import type { PackedGame } from './packed-game.ts'
+
+/** Runs the compiler and `tickmesh check`. */
+export async function expectNoProblems(game: PackedGame): Promise<void> {
+  await game.exec('node_modules/.bin/tsc', '--noEmit', '-p', '.')
+  const { problems } = JSON.parse(await game.exec('tickmesh', 'check', '--json'))
+  expect(problems.filter(({ level }: { level: string }) => level !== 'note')).toEqual([])
+}
 
 /**
  * Shows that a new game's tests work as installed: loads each test file, and runs its first test. A starter's whole

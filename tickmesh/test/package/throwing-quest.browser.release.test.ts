@@ -1,39 +1,32 @@
 /** A player of `quest`, made from the packed package, keeps seat and bag through the game's own bugs. */
-import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { cp, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, expect, it, onTestFailed, onTestFinished, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, it, onTestFailed, onTestFinished } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { repository, run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
+import { PackedGame } from './packed-game.ts'
 
-vi.setConfig({ testTimeout: 600_000, hookTimeout: 900_000 })
 const TICKMESH = ['node', 'node_modules/tickmesh/bin/tickmesh.js']
 const TOKEN = 'a-token-that-may-change'
 /** The first potion that is dropped throws, in the same tick. */
 const RARE = `if (room.world.parcel.count > 0 && count++ === 0) throw new Error('a rare mistake')`
 const LATER = `if (count++ > 20 * game.tickRate) throw new Error('a mistake in the release')`
 const soon = <T>(read: () => T) => expect.poll(read, { timeout: 120_000, interval: 250 })
-const shoot = (page: Page, name: string) =>
-  page.screenshot({ path: join(repository, `test-output/throwing-quest/${name}.png`) })
 
-let packed: PackedPackage
-let game: string
+const packed = new PackedGame()
+const game = packed.folder
 let browser: Browser
 
 beforeAll(async () => {
-  packed = await PackedPackage.install('throwing-')
-  game = join(packed.folder, 'quest')
-  await run(packed.folder, ['npx', 'tickmesh', 'new', game, '--starter', 'quest'])
-  await run(game, ['npm', 'install'])
-  const file = join(game, 'src/server.ts')
-  const source = await readFile(file, 'utf8')
+  await packed.create('quest')
+  await packed.install()
+  const source = packed.read('src/server.ts')
   // Joins are counted to see that neither the player nor a bot gets a new seat.
   const counted = source.replace('onJoin(room, player) {', `$& console.log('a hero joins');`)
   for (const [name, mistake] of Object.entries({ bad: LATER, good: RARE })) {
-    await writeFile(file, `let count = 0\n${counted.replace('onTick(room) {', `$& ${mistake};`)}`)
-    await run(game, [...TICKMESH, 'build'])
+    packed.write({ 'src/server.ts': `let count = 0\n${counted.replace('onTick(room) {', `$& ${mistake};`)}` })
+    await packed.exec('tickmesh', 'build')
     await rename(join(game, 'dist'), join(game, name))
   }
   browser = await launchChromium()
@@ -41,7 +34,7 @@ beforeAll(async () => {
 afterEach(() => packed.stop())
 afterAll(async () => {
   await browser?.close()
-  await packed?.remove()
+  packed.remove()
 })
 
 async function open(url: string): Promise<Page> {
@@ -88,14 +81,13 @@ it('a built game plays on through a rare throw, and through a release that throw
   const port = await freePort()
   const flags = [`--port=${port}`, '--host=127.0.0.1', '--max-busy-share=1', `--console-change-tokens=ann:${TOKEN}`]
   const start = async (release: string) => {
-    await rm(join(game, 'dist'), { recursive: true, force: true })
+    packed.delete('dist')
     await cp(join(game, release), join(game, 'dist'), { recursive: true })
     return packed.serve(game, port, [...TICKMESH, 'start', ...flags])
   }
   const url = await start('good')
   const readiness = async () => (await fetch(`${url}/readyz`)).text()
   const page = await playThroughRareThrow(url)
-  await shoot(page, 'after-throw')
 
   expect(await packed.stopGently()).toBe(0)
   await start('bad')
@@ -103,26 +95,21 @@ it('a built game plays on through a rare throw, and through a release that throw
   await dropPotion(page, 0)
   await soon(readiness).toMatch(/^ready, but 1 room is held for a rollback/)
   await soon(() => status(page)).toBe('Updating …')
-  await shoot(page, 'held')
   await expectHeldInConsole(await open(`${url}/dashboard`))
 
   expect([joins(), await packed.stopGently()]).toEqual([0, 0])
   await start('good')
   await expectToPlay(page, 'Rolled back')
   expect([await potions(page), joins(), await readiness()]).toEqual([0, 0, expect.not.stringContaining('held')])
-  await shoot(page, 'rolled-back')
 })
 
 async function expectHeldInConsole(page: Page): Promise<void> {
   await page.getByLabel('Token').fill(TOKEN)
   await page.keyboard.press('Enter')
   await page.locator('#verdict.bad', { hasText: '1 room is held' }).waitFor()
-  await shoot(page, 'overview')
   await page.getByRole('link', { name: 'View rooms' }).click()
   await page.locator('#room-list .badge', { hasText: 'held' }).waitFor()
-  await shoot(page, 'rooms')
   await page.getByRole('link', { name: 'main', exact: true }).click()
   await page.locator('#room-state', { hasText: 'held' }).waitFor()
-  await shoot(page, 'room')
   await page.close()
 }

@@ -2,21 +2,19 @@
  * Gives the packed package to projects with their own compiler and bundler. Each gets the game in `toolchains/game`, and
  * its configuration from another folder there. Playing is not enough: an author's mistakes must show, too.
  */
-import { cp, mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { cp, readdir } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
-import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
 import { expectBoatToSail, newBoatsPage } from './boats-page.ts'
-import { run, Servers } from './commands.ts'
-import { putTarball } from './packed-package.ts'
+import { PackedGame } from './packed-game.ts'
 
 interface Toolchain {
   readonly name: string
   readonly folder: string
-  readonly packages: Readonly<Record<string, string>>
+  /** A package without a version has that of the starters. */
+  readonly packages: readonly string[]
   /** More keys of package.json. */
   readonly manifest?: object
   /** Starts the dev servers, and returns the URL of the page. */
@@ -29,15 +27,13 @@ interface Toolchain {
   readonly refusal?: RegExp
 }
 
-const SLOW = 600_000
-const VITE = '8.3.8'
 const ESBUILD = 'esbuild src/main.ts --bundle --outdir=public'
 
 const TOOLCHAINS: readonly Toolchain[] = [
   {
     name: "Vite 6 and TypeScript 5.7, with moduleResolution node, and without Node's types or skipLibCheck",
     folder: 'vite-6',
-    packages: { vite: '6.0.7', typescript: '5.7.3' },
+    packages: ['vite@6.0.7', 'typescript@5.7.3'],
     dev: () => listen('tickmesh dev'),
     build: ['tickmesh build'],
     clientDir: 'dist/page',
@@ -45,10 +41,10 @@ const TOOLCHAINS: readonly Toolchain[] = [
   {
     name: 'Vite 7 and the plugin, with its own conditions and an old prebundle',
     folder: 'vite-7',
-    packages: { vite: '7.3.8', typescript: '5.9.3' },
+    packages: ['vite@7.3.8', 'typescript@5.9.3'],
     manifest: { type: 'module' },
     async dev() {
-      await writeFile(join(project, 'before.config.js'), 'export default {}')
+      project.write({ 'before.config.js': 'export default {}' })
       await exec('vite optimize --config before.config.js')
       return await listen('vite')
     },
@@ -58,15 +54,15 @@ const TOOLCHAINS: readonly Toolchain[] = [
   {
     name: 'webpack 5 and the oldest TypeScript',
     folder: 'webpack',
-    packages: {
-      'html-webpack-plugin': '5.6.8',
-      'ts-loader': '9.5.2',
-      typescript: '5.0.2',
-      vite: VITE,
-      webpack: '5.114.5',
-      'webpack-cli': '6.0.1',
-      'webpack-dev-server': '5.2.2',
-    },
+    packages: [
+      'html-webpack-plugin@5.6.8',
+      'ts-loader@9.5.2',
+      'typescript@5.0.2',
+      'vite',
+      'webpack@5.114.5',
+      'webpack-cli@6.0.1',
+      'webpack-dev-server@5.2.2',
+    ],
     manifest: { tickmesh: { clientDir: 'dist' } },
     dev: async () =>
       listen(`webpack serve --mode development --env server=${await listen('tickmesh dev', '/@vite/client')}`),
@@ -76,7 +72,7 @@ const TOOLCHAINS: readonly Toolchain[] = [
   {
     name: 'esbuild and Phaser 3.55',
     folder: 'esbuild',
-    packages: { esbuild: '0.28.2', phaser: '3.55.2', typescript: '7.0.2', vite: VITE },
+    packages: ['esbuild@0.28.2', 'phaser@3.55.2', 'typescript', 'vite'],
     manifest: { tickmesh: { clientDir: 'public' } },
     async dev() {
       await exec(`${ESBUILD} --conditions=development`)
@@ -88,7 +84,7 @@ const TOOLCHAINS: readonly Toolchain[] = [
   {
     name: 'Vite 8 and a TypeScript that is too old',
     folder: 'old-typescript',
-    packages: { vite: VITE, typescript: '4.9.5' },
+    packages: ['vite', 'typescript@4.9.5'],
     dev: () => listen('tickmesh dev'),
     build: ['tickmesh build'],
     clientDir: 'dist/page',
@@ -103,41 +99,26 @@ const FORBIDDEN_WRITE = 'for (const buoy of ctx.world.buoy) buoy.bumps = 1'
 const REASON = 'this client does not predict the entity, so only the server can change it'
 const FULL_TEXT = `buoy.bumps was written, but ${REASON}. Let clients predict it`
 
-const servers = new Servers()
 let browser: Browser
-let project: string
+let project: PackedGame
 
-const inProject = (line: string) => [
-  'env',
-  `PATH=${join(project, 'node_modules/.bin')}${delimiter}${process.env.PATH}`,
-  'BROTLI_QUALITY=1',
-  ...line.split(' '),
-]
-const exec = (line: string) => run(project, inProject(line))
-
-/** Starts a server on a free port, and returns its URL when it answers at `path`. */
-async function listen(line: string, path?: string): Promise<string> {
-  const port = await freePort()
-  return await servers.serve(project, port, inProject(`${line} --host localhost --port ${port}`), path)
-}
+const exec = (line: string) => project.exec(...line.split(' '))
+const listen = (line: string, path?: string) => project.listen([...line.split(' '), '--host', 'localhost'], path)
 
 async function install({ folder, packages, manifest }: Toolchain): Promise<void> {
-  project = await realpath(await mkdtemp(join(tmpdir(), 'toolchain-')))
+  project = new PackedGame()
   for (const name of ['game', folder])
-    await cp(new URL(`toolchains/${name}`, import.meta.url), project, { recursive: true })
-  const dependencies = { tickmesh: `file:${await putTarball(project)}` }
-  const file = { name: 'boats', private: true, ...manifest, dependencies, devDependencies: packages }
-  await writeFile(join(project, 'package.json'), JSON.stringify(file))
-  await run(project, ['npm', 'install'])
+    await cp(new URL(`toolchains/${name}`, import.meta.url), project.folder, { recursive: true })
+  project.write({ 'package.json': { name: 'boats', private: true, ...manifest } })
+  await project.install('--save-dev', '--save-exact', ...packages)
 }
 
 /** Runs `action` while the boat's step has one more line. */
 async function withMistake(line: string, action: () => Promise<void>): Promise<void> {
-  const file = join(project, 'src/game.ts')
-  const correct = await readFile(file, 'utf8')
-  await writeFile(file, correct.replace(LAST_LINE_OF_STEP, `$&\n${line}`))
+  const correct = project.read('src/game.ts')
+  project.write({ 'src/game.ts': correct.replace(LAST_LINE_OF_STEP, `$&\n${line}`) })
   await action()
-  await writeFile(file, correct)
+  project.write({ 'src/game.ts': correct })
 }
 
 async function expectTypesToBeChecked({ refusal }: Toolchain): Promise<void> {
@@ -156,15 +137,16 @@ async function expectDevelopmentError(toolchain: Toolchain): Promise<void> {
     await expect.poll(() => problems.join('\n'), { timeout: 60_000 }).toContain(FULL_TEXT)
     expect(problems.join('\n')).not.toContain('[tickmesh server]')
     await page.close()
-    servers.stop()
+    project.stop()
   })
 }
 
 async function expectBuildToPlay({ build, clientDir }: Toolchain): Promise<void> {
   for (const line of build) await exec(line)
-  const scripts = (await readdir(join(project, clientDir), { recursive: true })).filter((name) => name.endsWith('.js'))
-  const code = await Promise.all(scripts.map((name) => readFile(join(project, clientDir, name), 'utf8')))
-  expect(scripts.filter((_, at) => code[at]?.includes(REASON))).toEqual([])
+  const files = await readdir(join(project.folder, clientDir), { recursive: true })
+  expect(files.filter((name) => name.endsWith('.js') && project.read(join(clientDir, name)).includes(REASON))).toEqual(
+    [],
+  )
   const boats = await newBoatsPage(browser)
   await boats.page.goto(await listen('tickmesh start'))
   await expectBoatToSail(boats)
@@ -173,19 +155,17 @@ async function expectBuildToPlay({ build, clientDir }: Toolchain): Promise<void>
 
 beforeAll(async () => {
   browser = await launchHeadlessShell()
-}, SLOW)
+})
 
 afterEach(async () => {
   for (const context of browser.contexts()) await context.close()
-  servers.stop()
-  await rm(project, { recursive: true, force: true, maxRetries: 5 })
-}, SLOW)
+  project.remove()
+})
 
 afterAll(() => browser?.close())
 
 it.for(TOOLCHAINS.map((toolchain) => [toolchain.name, toolchain] as const))(
   'a project finds its mistakes, builds and plays with %s',
-  { timeout: SLOW },
   async ([, toolchain]) => {
     await install(toolchain)
     await expectTypesToBeChecked(toolchain)

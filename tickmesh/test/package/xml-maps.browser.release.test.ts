@@ -1,14 +1,11 @@
 /** An author's game with Tiled's XML files, on the server and offline, with the packed package, in Chromium. */
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
-import { freePort } from '../../../scripts/rigs/free-ports.ts'
-import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
-import { run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
+import { launchHeadlessShell } from '../../../scripts/rigs/launch-headless-shell.ts'
+import { PackedGame } from './packed-game.ts'
 
-const SLOW = 600_000
 const TILESET = `<?xml version="1.0" encoding="UTF-8"?>
 <tileset name="rock" tilewidth="8" tileheight="8" tilecount="1" columns="1">
  <image source="../rock.png" width="8" height="8"/>
@@ -47,63 +44,43 @@ const isSame = JSON.stringify(offline.level) === JSON.stringify(online.level)
 document.title = JSON.stringify([isSame, objectsOf(offline.level)[0]?.properties.word, /malformed.*line 3/.test(String(problem))])`,
 }
 
-let packed: PackedPackage
+const game = new PackedGame('xml maps ')
 let browser: Browser
-let folder: string
-
-async function write(files: Readonly<Record<string, string>>): Promise<void> {
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(dirname(join(folder, name)), { recursive: true })
-    await writeFile(join(folder, name), text)
-  }
-}
 
 beforeAll(async () => {
-  packed = await PackedPackage.install('xml maps ')
-  folder = join(packed.folder, 'caves')
-  await run(packed.folder, ['npx', 'tickmesh', 'new', 'caves', '--starter', 'dots'])
-  await run(folder, ['npm', 'install'])
-  for (const old of ['src', 'test']) await rm(join(folder, old), { recursive: true })
-  await write(FILES)
-  await run(folder, ['npm', 'run', 'build'])
-  browser = await launchChromium()
-}, SLOW)
-
-afterEach(() => packed.stop())
-
+  await game.create('dots')
+  await game.install()
+  game.delete('src', 'test')
+  game.write(FILES)
+  await game.exec('tickmesh', 'build')
+  browser = await launchHeadlessShell()
+})
+afterEach(() => game.stop())
 afterAll(async () => {
   await browser?.close()
-  await packed?.remove()
+  game.remove()
 })
 
-it.each(['dev', 'start'])(
-  'under npm run %s, the server and an offline game read the same map',
-  async (script) => {
-    const port = await freePort()
-    const url = await packed.serve(folder, port, ['npm', 'run', script, '--', '--port', String(port)])
-    const page = await browser.newPage()
-    page.on(
-      'pageerror',
-      (error) => void page.evaluate((text) => Object.assign(document, { title: text }), String(error)),
-    )
-    await page.goto(url, { timeout: 120_000 })
-    await expect.poll(() => page.title(), { timeout: 60_000 }).toBe(JSON.stringify([true, 'a &\n<b>', true]))
-    await page.close()
-  },
-  SLOW,
-)
+it.each(['dev', 'start'])('under tickmesh %s, the server and an offline game read the same map', async (command) => {
+  const url = await game.listen(['tickmesh', command])
+  const page = await browser.newPage()
+  page.on('pageerror', (error) => void page.evaluate((text) => Object.assign(document, { title: text }), String(error)))
+  await page.goto(url, { timeout: 120_000 })
+  await expect.poll(() => page.title(), { timeout: 60_000 }).toBe(JSON.stringify([true, 'a &\n<b>', true]))
+  await page.close()
+})
 
 it('the page has no XML parser', async () => {
-  const paths = (await readdir(join(folder, 'dist'), { recursive: true })).filter((path) => path.endsWith('.js'))
-  const code = (await Promise.all(paths.map((path) => readFile(join(folder, 'dist', path), 'utf8')))).join()
-  const parser = await readFile(join(folder, 'node_modules/@rgrove/parse-xml/dist/lib/Parser.js'), 'utf8')
+  const paths = (await readdir(join(game.folder, 'dist'), { recursive: true })).filter((path) => path.endsWith('.js'))
+  const code = paths.map((path) => game.read(join('dist', path))).join()
+  const parser = game.read('node_modules/@rgrove/parse-xml/dist/lib/Parser.js')
   const has = (text: string) => ['DOMParser', 'Missing end tag'].filter((word) => text.includes(word))
   expect([has(code), has(parser)]).toEqual([['DOMParser'], ['Missing end tag']])
 })
 
-it('tickmesh check passes, and says what to do about a tileset among the sources', { timeout: SLOW }, async () => {
-  await write({ 'src/rock.tsx': TILESET })
-  const output = await run(folder, ['npx', 'tickmesh', 'check'])
+it('tickmesh check passes, and says what to do about a tileset among the sources', async () => {
+  game.write({ 'src/rock.tsx': TILESET })
+  const output = await game.exec('tickmesh', 'check', '--seconds', '1')
   expect(output).toMatch(/takes this Tiled tileset for code[\s\S]*"exclude"/)
   expect(output).not.toMatch(/TS\d{4}/)
 })

@@ -1,4 +1,4 @@
-/** A short round of ten-minutes.ts, without the browser. */
+/** A short round of long-match.browser.release.test.ts, without the browser. */
 import { expect, it } from 'vitest'
 import { expectAtLeast, expectSameBits } from './compare.ts'
 import { playMatch } from './played-match.ts'

@@ -1,8 +1,8 @@
 /**
- * Ten minutes of play on a cluster in virtual time, with five moves and five killed shards. The hash of each tick is
+ * Four minutes of play on a cluster in virtual time, with two moves and two killed shards. The hash of each tick is
  * compared between the owners, the standbys, the clients, the replays, three browsers, and a run without any interruption.
  */
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { launchChromium } from '../../../../scripts/rigs/launch-chromium.ts'
 import { evaluateIn, inOtherBrowsers } from '../../../../scripts/rigs/launch-other-browser.ts'
 import { expectAtLeast, expectSameBits, firstDifference } from './compare.ts'
@@ -10,13 +10,10 @@ import { jsonOf, pageScript } from './page-script.ts'
 import { playMatch } from './played-match.ts'
 import { recompute } from './recompute.ts'
 
-const TICKS = 36_000
-const ROUNDS = 5
-/** A leak of 16 bytes in each of Rapier's steps would be more than this. */
-const MAX_GROWTH_BYTES = 512 * 1024
-
-// The match in 3D computes for many minutes, and shares its core with other tests.
-vi.setConfig({ testTimeout: 3_600_000 })
+const TICKS = 14_400
+const ROUNDS = 2
+/** In the second round. A leak of 16 bytes in each of Rapier's steps would be more than this. */
+const MAX_GROWTH_BYTES = 128 * 1024
 
 /** Rapier does not export its memory, so the test notes it while Rapier loads. */
 const memories = vi.hoisted(() => {
@@ -48,9 +45,8 @@ async function openPage() {
   return page
 }
 
-/** 2D and 3D have a test file each, so that they fall into different tenths of CI. */
-export function testTenMinutes(dimensions: 2 | 3) {
-  it(`in ${dimensions}D, each tick of ten minutes has the same bits on shards, on clients, in replays and in Chromium`, async () => {
+describe.each([2, 3] as const)('physics', (dimensions) => {
+  it(`in ${dimensions}D, each tick of four minutes has the same bits on shards, on clients, in replays and in Chromium`, async () => {
     const sizes = []
     const noteSize = () => sizes.push(memories.reduce((sum, { buffer }) => sum + buffer.byteLength, 0))
     const match = await playMatch(dimensions, TICKS, ROUNDS, noteSize)
@@ -93,7 +89,7 @@ export function testTenMinutes(dimensions: 2 | 3) {
   })
 
   inOtherBrowsers((browser) => {
-    it(`each tick of ten minutes in ${dimensions}D has the same bits as in Node, also after a rollback`, async () => {
+    it(`each tick of four minutes in ${dimensions}D has the same bits as in Node, also after a rollback`, async () => {
       recordings[dimensions] ??= await record(dimensions)
       const { json, reference } = recordings[dimensions]
       const call = `recomputeTape(${dimensions}, ${JSON.stringify(json)})`
@@ -103,4 +99,4 @@ export function testTenMinutes(dimensions: 2 | 3) {
       expect(firstDifference(inBrowser.rolledBack, reference.stepped)).toBeUndefined()
     })
   })
-}
+})

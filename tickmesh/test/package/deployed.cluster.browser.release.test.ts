@@ -4,22 +4,20 @@
  * No Docker is needed, and no host is contacted.
  */
 import { once } from 'node:events'
-import { chmod, cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { cp, rm, symlink } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../../scripts/install/servers.mjs'
-import { type CarriedOutImage, carryOut, parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
+import { type CarriedOutImage, parseDockerfile } from '../../../scripts/rigs/carried-out-dockerfile.ts'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { launchChromium } from '../../../scripts/rigs/launch-chromium.ts'
 import { skipWebGl } from '../../../scripts/rigs/skip-webgl.ts'
 import { Certificate, RealProxy } from '../../../test/proxies/real-proxy.ts'
 import { startPostgres } from '../../../test/stores/postgres-process.ts'
-import { repository, run } from './commands.ts'
-import { PackedPackage } from './packed-package.ts'
+import { PackedGame } from './packed-game.ts'
 
-const SLOW = 900_000
 const PATIENT = { timeout: 90_000 }
 const FILES: Readonly<Record<string, string>> = {
   compose: 'compose.yaml',
@@ -35,37 +33,26 @@ const HERE = {
   TICKMESH_MAX_BUSY_SHARE: '1',
 }
 
-let packed: PackedPackage
-let game: string
+let game: PackedGame
 let image: CarriedOutImage
 let browser: Browser
 
-const read = (name: string) => readFile(join(game, name), 'utf8')
-const tickmesh = (...args: string[]) => run(game, ['node', 'node_modules/tickmesh/bin/tickmesh.js', ...args])
-const deploy = (target: string) => tickmesh('deploy', ...target.split(' '), '--domain', 'game.example.com', '--force')
-
-async function newFolder(): Promise<string> {
-  const folder = await mkdtemp(join(packed.folder, 'host-'))
-  await chmod(folder, 0o777)
-  return folder
-}
+const deploy = (target: string) =>
+  game.exec('tickmesh', 'deploy', ...target.split(' '), '--domain', 'game.example.com', '--force')
 
 /** Builds the image, and then a changed game into the project's own `dist`. */
 async function prepare(starter: string): Promise<void> {
-  packed = await PackedPackage.install('deployed-')
-  await chmod(packed.folder, 0o755)
-  game = join(await newFolder(), 'boats')
-  await run(packed.folder, ['npx', 'tickmesh', 'new', game, '--starter', starter])
-  await run(game, ['npm', 'install', '--prefer-offline', 'pg'])
+  game = new PackedGame()
+  await game.create(starter)
+  await game.install('pg')
   await deploy('compose')
-  const registry = (await run(game, ['npm', 'config', 'get', 'registry'])).trim()
-  image = await carryOut(game, 'Dockerfile', await newFolder(), { npm_config_registry: registry })
-  await writeFile(join(game, 'src/game.ts'), (await read('src/game.ts')).replace('events: {', 'events: { added: {},'))
+  image = await game.buildLinkedImage()
+  game.write({ 'src/game.ts': game.read('src/game.ts').replace('events: {', 'events: { added: {},') })
   if (starter === 'quest') {
     const mistake = `$& onRestore() { if (process.env.BAD_RELEASE) throw new Error('a mistake in the release') },`
-    await writeFile(join(game, 'src/server.ts'), (await read('src/server.ts')).replace('defineRules(game, {', mistake))
+    game.write({ 'src/server.ts': game.read('src/server.ts').replace('defineRules(game, {', mistake) })
   }
-  await tickmesh('build')
+  await game.exec('tickmesh', 'build')
   browser = skipWebGl(await launchChromium())
 }
 
@@ -81,7 +68,8 @@ async function startProxy() {
   })
   const routerPort = await freePort()
   await once(router.listen(routerPort, '127.0.0.1'), 'listening')
-  const block = (await read('Caddyfile'))
+  const block = game
+    .read('Caddyfile')
     .replace('{$SITE} {', 'game.example {\n\tbind 127.0.0.1')
     .replace('127.0.0.1:8080 {', `127.0.0.1:${routerPort} {\ntransport http {\nkeepalive off\n}`)
   const certificate = new Certificate()
@@ -106,23 +94,23 @@ async function newDatabase(): Promise<string> {
 async function startHost(target: string, own: Readonly<Record<string, string>>) {
   const hostFile = FILES[target.split(' ')[0] ?? ''] ?? ''
   // The file of an earlier test would keep its --postgres.
-  await rm(join(game, hostFile), { force: true })
+  game.delete(hostFile)
   await deploy(target)
-  const file = (await read(hostFile)).replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1')
+  const file = game.read(hostFile).replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1')
   const written = [...file.matchAll(/(TICKMESH_\w+)(?:, value:|:| =) "([^"]*)"/g)].map(([, name, value]) => [
     name,
     value,
   ])
   const database = target.includes('--postgres') && { DATABASE_URL: await newDatabase() }
-  const entrypoint = JSON.parse(parseDockerfile(await read('Dockerfile')).at(-1)?.text ?? '')
-  const [proxy, volume] = [await startProxy(), await newFolder()]
+  const entrypoint = JSON.parse(parseDockerfile(game.read('Dockerfile')).at(-1)?.text ?? '')
+  const [proxy, volume] = [await startProxy(), game.newFolder()]
   const host = { url: proxy.url, hasVolume: file.includes('/game/data'), printed: '', start }
 
   async function start(version: 'old' | 'new' | 'bad') {
-    const [folder, port] = [host.hasVolume ? volume : await newFolder(), await freePort()]
+    const [folder, port] = [host.hasVolume ? volume : game.newFolder(), await freePort()]
     const inImage = join(image.root, 'game')
     for (const name of ['dist', 'node_modules']) await rm(join(folder, name), { recursive: true, force: true })
-    await cp(join(version === 'old' ? inImage : game, 'dist'), join(folder, 'dist'), { recursive: true })
+    await cp(join(version === 'old' ? inImage : game.folder, 'dist'), join(folder, 'dist'), { recursive: true })
     for (const name of ['package.json', 'data']) await cp(join(inImage, name), join(folder, name), { recursive: true })
     await symlink(join(inImage, 'node_modules'), join(folder, 'node_modules'))
     const variables = { ...Object.fromEntries(written), ...database, ...HERE, ...own, TICKMESH_PORT: `${port}` }
@@ -167,7 +155,7 @@ async function openPlayer(url: string) {
   return { page, ids, status }
 }
 
-async function playThrough(starter: string, target: string, own: Readonly<Record<string, string>> = {}): Promise<void> {
+async function playThrough(starter: string, target: string, own: Readonly<Record<string, string>>): Promise<void> {
   const host = await startHost(target, own)
   let stop = await host.start('old')
   const { page, ids, status } = await openPlayer(host.url)
@@ -194,25 +182,39 @@ async function playThrough(starter: string, target: string, own: Readonly<Record
     await host.start('old')
     await playsOn(welcomes)
   }
-  await page.screenshot({ path: join(repository, `test-output/deployed-${starter}.png`), ...PATIENT })
 }
 
-export function deployedSuite(starter: string, targets: readonly string[], withShards?: string): void {
-  vi.setConfig({ testTimeout: SLOW })
-  beforeAll(() => prepare(starter), SLOW)
-  afterAll(async () => {
-    await browser?.close()
-    await packed?.remove()
-  }, SLOW)
-  for (const target of targets) {
-    // The images for Railway and Render begin as root.
-    const lacksRoot = /railway|render/.test(target) && process.getuid?.() !== 0
-    const test = it.skipIf(
-      lacksRoot || !findServer('caddy') || (target.includes('postgres') && !findServer('postgres')),
-    )
-    const name = `on ${target} a player of ${starter} keeps its seat through a deploy, a rollback and, with a volume, a kill`
-    test(name, () => playThrough(starter, target))
-    if (target === withShards)
-      test(`${name} of two shards`, () => playThrough(starter, target, { TICKMESH_SHARDS: '2' }))
-  }
-}
+describe.each([
+  {
+    starter: 'quest',
+    hosts: [
+      ['railway', 1],
+      ['render', 2],
+      ['render --postgres', 1],
+    ],
+  },
+  {
+    starter: 'strike',
+    hosts: [
+      ['compose', 1],
+      ['fly --postgres', 1],
+    ],
+  },
+] as const)(
+  'a player of $starter keeps its seat through a deploy, a rollback and, with a volume, a kill',
+  ({ starter, hosts }) => {
+    beforeAll(() => prepare(starter))
+    afterAll(async () => {
+      await browser?.close()
+      game.remove()
+    })
+
+    for (const [target, shards] of hosts)
+      it(`on ${target}${shards > 1 ? ', with two shards' : ''}`, async ({ skip }) => {
+        skip(/railway|render/.test(target) && process.getuid?.() !== 0, 'This image begins as root.')
+        skip(!findServer('caddy'), 'Caddy is missing.')
+        skip(target.includes('postgres') && !findServer('postgres'), 'PostgreSQL is missing.')
+        await playThrough(starter, target, shards > 1 ? { TICKMESH_SHARDS: `${shards}` } : {})
+      })
+  },
+)

@@ -1,6 +1,6 @@
 /**
  * Runs the commands that the README shows for a clone. A command without a row in `CHECKS` must end by itself, without
- * an error. `new-game-suite.ts` runs those for a new game.
+ * an error. The new game's test runs those for a new game.
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -8,7 +8,6 @@ import { afterEach, expect, it } from 'vitest'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { ownCheckout } from '../../../scripts/rigs/own-checkout.ts'
 import { readmeCommands, withArguments } from '../../../scripts/rigs/readme-commands.ts'
-import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { run, Servers } from './commands.ts'
 
 const clone = ownCheckout()
@@ -38,10 +37,6 @@ const CHECKS: Readonly<Record<string, (command: string) => Promise<void>>> = {
 
 afterEach(() => servers.stop())
 
-/** The site takes minutes to build, and CI itself runs the other two in a clone. */
-const LEFT_OUT = rounds(0, 1) > 0 ? [] : ['npm run docs', 'npm test', 'npm run prove']
-const COMMANDS = readmeCommands().inClone.filter((command) => !LEFT_OUT.includes(command))
-
-it.for(COMMANDS)('%s works in a clone', { timeout: 600_000 }, async (command) => {
+it.for(readmeCommands().inClone)('%s works in a clone', async (command) => {
   await (CHECKS[command]?.(command) ?? run(clone, withArguments(command)))
 })

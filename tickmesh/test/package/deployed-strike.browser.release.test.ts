@@ -1,3 +1,0 @@
-import { deployedSuite } from './deployed-suite.ts'
-
-deployedSuite('strike', ['compose', 'fly --postgres'])

@@ -1,4 +1,0 @@
-import { describe } from 'vitest'
-import { newGameSuite } from './new-game-suite.ts'
-
-describe('a new game from the starter football', () => newGameSuite('football'))

@@ -1,3 +1,0 @@
-import { testTenMinutes } from './ten-minutes.ts'
-
-testTenMinutes(2)
