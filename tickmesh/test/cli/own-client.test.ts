@@ -1,4 +1,4 @@
-/** The key `tickmesh` of package.json. package/own-client.browser.release.test.ts plays such projects. */
+/** The key `tickmesh` of package.json. package/own-client.cluster.browser.release.test.ts plays such projects. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
