@@ -4,7 +4,7 @@ import { DeployTracker } from '../../server/src/host/recovery/deploy-tracker.ts'
 import { EffectIds } from '../../server/src/room/effects/effect-ids.ts'
 import { SideEffectQueue } from '../../server/src/room/effects/side-effect-queue.ts'
 import { RoomClosePolicy } from '../../server/src/room/lifecycle/room-close-policy.ts'
-import { bugsToFind, expectFound } from './finding-bugs.ts'
+import { expectFound } from './finding-bugs.ts'
 import { PayoutLedger } from './src/play/payout-ledger.ts'
 import { runSimulation } from './src/run.ts'
 import { replacing, type SeededBug } from './src/seeded-bug.ts'
@@ -105,5 +105,5 @@ describe('the simulation of recovery', () => {
     expect(payouts?.paid).toBeGreaterThan(2)
   })
 
-  for (const bug of bugsToFind(BUGS)) it(`finds the seeded bug that ${bug.name}`, LONG, () => expectFound(bug))
+  for (const bug of BUGS) it(`finds the seeded bug that ${bug.name}`, LONG, () => expectFound(bug))
 })

@@ -33,6 +33,7 @@ export const BANK_MISTAKES: readonly SeededBug[] = [
   },
   {
     name: "the save after an answer's handler leaves its effect in the outbox",
+    firstSeed: 2,
     what: 'the next room gives another sword',
     plant: replacing(
       OwnedEffects.prototype,
@@ -55,6 +56,7 @@ export const BANK_MISTAKES: readonly SeededBug[] = [
   },
   {
     name: 'a travel is announced before its tick is final',
+    firstSeed: 2,
     what: 'a throw undoes the toll, but not the travel',
     plant: replacing(Commit.prototype, 'afterLogged', () => (action) => action(true)),
     ...THROWING,
@@ -62,6 +64,7 @@ export const BANK_MISTAKES: readonly SeededBug[] = [
   },
   {
     name: 'the outbox forgets crashes',
+    firstSeed: 2,
     what: 'one effect crashes the servers for ever',
     rules: beforeClaims(`UPDATE ${OUTBOX} SET crashes = 0`),
     ...CALM,

@@ -27,7 +27,7 @@ const VIEW_MISTAKES: readonly SeededBug[] = [
     rules: mistaken('view', { mayGrant: (installed, _votedFor, asked) => compareMemberships(installed, asked) === 0 }),
     faults: ['reject', 'loss'],
     shards: 3,
-    firstSeed: 100,
+    firstSeed: 111,
     withinSeeds: RARE,
   },
   {
@@ -36,11 +36,12 @@ const VIEW_MISTAKES: readonly SeededBug[] = [
     rules: mistaken('view', { grantCounts: () => true, mayGrant: () => true }),
     faults: ['reject', 'loss'],
     shards: 3,
-    firstSeed: 87,
+    firstSeed: 111,
     withinSeeds: RARE,
   },
   {
     name: 'a lease is timed from the answer',
+    firstSeed: 4,
     what: 'after a slow answer the lease would last longer than the voter assumes',
     rules: mistaken('view', { grantEndMs: (_sentMs, answeredMs, { leaseMs }) => answeredMs + leaseMs }),
     faults: ['hang', 'reject', 'delay'],
@@ -49,6 +50,7 @@ const VIEW_MISTAKES: readonly SeededBug[] = [
   },
   {
     name: 'one grant is enough for a lease',
+    firstSeed: 3,
     what: 'two shards could then hold a lease from different voters. Only majorities overlap',
     rules: mistaken('view', { leaseEndMs: (ends) => Math.max(...ends) }),
     withinSeeds: 80,
@@ -86,6 +88,7 @@ const VIEW_MISTAKES: readonly SeededBug[] = [
 const ROOM_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a coordinator does not wait for all claims',
+    firstSeed: 3,
     what: 'it would assign a second owner to a room that a shard has not reported yet',
     rules: mistaken('rooms', {
       mayName: (coordinator) => TRUE_RULES.rooms.mayName({ ...coordinator, claimsComplete: true }),

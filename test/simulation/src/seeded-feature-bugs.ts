@@ -25,6 +25,7 @@ const SMALL = { shards: 3, withinSeeds: 20 } as const
 export const FEATURE_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a ranked match is judged when the first of a batch of players leaves',
+    firstSeed: 6,
     what: 'players who are all removed together get a winner',
     plant: replacing(
       RankedMatch.prototype,

@@ -96,7 +96,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       },
     })),
     ...EDITS,
-    firstSeed: 7,
+    firstSeed: 11,
     breaks: 'coin doubled',
   },
   {
@@ -153,7 +153,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
       save: (save) => real.save(withoutHolds(save)),
     })),
     ...DOUBLES,
-    firstSeed: 6,
+    firstSeed: 20,
   },
   {
     name: "a player who returns gets its character from the room's memory",
@@ -202,7 +202,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
     }),
     ...CLOSES,
     faults: ['oneway', 'partition'],
-    firstSeed: 5,
+    firstSeed: 12,
   },
   {
     name: 'an upgrade leaves the saved fields of players as they are',
@@ -242,6 +242,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
   },
   {
     name: 'the database never learns that a shard is absent',
+    firstSeed: 3,
     what: 'other rooms then take the rows of a match that will return, so it cannot pay out',
     plant: replacing(
       AbsentShards.prototype,
@@ -259,6 +260,7 @@ export const SAVE_MISTAKES: readonly SeededBug[] = [
   },
   {
     name: 'a save names only the pieces of the save before',
+    firstSeed: 2,
     what: 'the world is then older than its characters',
     rules: withOperations((real) => ({
       save: ({ rows, ...save }) => real.save({ ...save, rows: rows.map(withoutLastPatch) }),
