@@ -262,11 +262,3 @@ describe('an erasure before the first save of a seat', () => {
     expect([await hasBob(), calls.at(-1)]).toEqual([false, 'leave 2'])
   })
 })
-
-it('a saved seat is stored in notes that 0.8.0 keeps, and is read back', () => {
-  const who = { id: 'p1', identity: { id: 'ann' }, options: {} }
-  const notes = [SAVED_SEATS.noteOf({ seat: 2, who, attributes: {}, team: null }), SAVED_SEATS.offNoteOf(2)]
-  const packed = packNotes(notes)
-  expect(unpackNotes(packed)).toEqual(notes)
-  expect(Buffer.from(packed).toString('latin1')).toMatch(/timer.*need Tickmesh 0\.9\.0.*aside.*timer-off/s)
-})

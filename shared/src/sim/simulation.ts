@@ -178,8 +178,7 @@ export class Simulation {
     this.settle()
     this.world.tick = tick
     const { entities } = this.game
-    for (let index = 0; index < entities.length; index++)
-      if (entities[index]?.timers?.beginTick(this.world.ints, tick - 1)) this.inputs.isRepeatable = false
+    for (let index = 0; index < entities.length; index++) entities[index]?.timers?.beginTick(this.world.ints, tick - 1)
     this.events.begin(tick, this.gate?.lateEvents)
     this.context.begin(tick)
     this.runSteps(this.#stepAll)
@@ -328,10 +327,7 @@ export class Simulation {
   /** By the former rule of timers, an entity that is put to sleep in a timer's last tick still runs its step. */
   #stepsAsleep({ timers }: CompiledEntity, row: number): boolean {
     const { ints, tick, instantEndsUntil = 0 } = this.world
-    if (!timers?.endsNow(ints, row)) return false
-    // After a rollback, the previous release must not compute this tick.
-    if (tick > instantEndsUntil) this.inputs.isRepeatable = false
-    return tick <= instantEndsUntil
+    return tick <= instantEndsUntil && timers?.endsNow(ints, row) === true
   }
 }
 

@@ -34,25 +34,20 @@ export class TableTimers implements EntityTimers {
     return false
   }
 
-  beginTick(ints: Int32Array, tick: number): boolean {
+  beginTick(ints: Int32Array, tick: number): void {
     const { offsets } = this
-    let hasAged = false
     const count = ints[this.#countAt] as number
     for (let n = 0; n < offsets.length; n++) {
       const offset = offsets[n] as number
       for (let row = 0; row < count; row++) {
         const stored = ints[offset + row] as number
         if (stored === 0) continue
-        if (isAgedMark(stored, tick)) {
-          ints[offset + row] = withoutTick(stored)
-          hasAged = true
-        }
+        if (isAgedMark(stored, tick)) ints[offset + row] = withoutTick(stored)
         const isAsleep = this.#isAsleep(ints, row)
         if (isAsleep ? ticksUntilEnd(stored, tick) > 0 : isHeld(stored))
           ints[offset + row] = startedTimer(Math.ceil(timeLeft(stored, tick) / FRACTION_ONE), tick, isAsleep)
       }
     }
-    return hasAged
   }
 
   interpolate(

@@ -2,7 +2,7 @@
  * The stored form of a timer whose end the game has seen: a *mark*. It says which of the two readers have seen the end,
  * and which of them did so in the tick of the mark. So the mark is predicted, rolled back and copied with its entity.
  *
- * Marks lie just below the held times. The previous release takes them for ends in the past, in a room's first 10^9 ticks.
+ * Marks lie just below the held times.
  */
 
 /** The steps, with their commands. Clients predict them. */

@@ -1,5 +1,6 @@
 /** Notices when the world of a persistent room changes, and packs it for the saves of its save session. */
 
+import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { CloseReason } from '@tickmesh/shared'
 import {
   type ConversionOutcome,
@@ -11,7 +12,7 @@ import {
   ticksUntilTimerEnds,
 } from '@tickmesh/shared/internal'
 import { functionsOf, type UntypedRules } from '../../room/api/check-rules.ts'
-import { headOf, type StandbyHead } from '../../room/backup/keyframe-header.ts'
+import { headOf, type StandbyHead, packHead } from '../../room/backup/keyframe-header.ts'
 import type { HeldOutput } from '../../room/connection/held-output.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
@@ -29,7 +30,7 @@ import { WORLD_SAVE_AFTER_MS } from './save-session.ts'
 import { type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
 import { removeInventory } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
-import { bytesOfWorld, type PackedWorld, packForSave, packHeadAndNotes, withWayBack } from './stored-world.ts'
+import { bytesOfWorld, type PackedWorld, packForSave, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {
   readonly match: Match
@@ -233,7 +234,7 @@ export class PersistentWorld implements SaveSessionWorld {
     const { match, rules, states, effects, options } = this.#parts
     const leftOut = new Set<unknown>(this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
     const notes = states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id))
-    const packed = packHeadAndNotes(head, notes)
+    const packed = { about: packHead(head), session: packNotes(notes) }
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { tick, ...packed, journal: yield* packing, ...(level && { level }) }
     const world = yield* withWayBack({ game: match.game, rules }, keyframe)

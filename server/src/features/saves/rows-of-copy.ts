@@ -1,6 +1,7 @@
 /** Makes a match's last save from its copy, without the rules. The rows stay in the version of the game that has played it. */
+import { packNotes } from '../../room/backup/state-change-codec.ts'
 import { KeyframeEncoder, messageOf, runToCompletion } from '@tickmesh/shared/internal'
-import type { StandbyHead } from '../../room/backup/keyframe-header.ts'
+import { type StandbyHead, packHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { MovingRoom, NextVersion } from '../../room/backup/upgrade-room.ts'
@@ -22,7 +23,7 @@ import type { Content } from '../../store/store-api.ts'
 import { readFallback } from './fallback-save.ts'
 import { removeInventory, savedValuesOf } from './saved-field-sync.ts'
 import { readStored, storedText } from './stored-character.ts'
-import { packHeadAndNotes, packWorld, withWayBack } from './stored-world.ts'
+import { packWorld, withWayBack } from './stored-world.ts'
 
 /** A copy's world at its last tick. `head` has the description of its game. */
 export interface CopiedWorld extends Pick<RoomReplica, 'head' | 'match'> {
@@ -157,7 +158,7 @@ function savedWorldOf(
   const awaited = tables.rowsOf(EFFECTS).filter(({ answerTo }) => answerTo !== undefined)
   const others = worldNotesOf(tables).filter(([kind]) => kind !== 'effect')
   const notes = [...others, ...awaited.map(EFFECTS.noteOf)]
-  const { about, session } = packHeadAndNotes({ ...lasting, historyTicks: 1, secretSeed: 0 }, notes)
+  const [about, session] = [packHead({ ...lasting, historyTicks: 1, secretSeed: 0 }), packNotes(notes)]
   const keyframe = { tick, about, journal: runToCompletion(packing), session, ...(level && { level }) }
   return version === undefined ? keyframe : runToCompletion(withWayBack(version, keyframe))
 }

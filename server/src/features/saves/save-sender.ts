@@ -2,8 +2,8 @@
  * Sends the saves of one save session to the database, and chooses the form in which a large world is stored.
  *
  * - While its room runs, the world goes ahead of the save, as pieces. The save then only names them.
- * - The last save first tries the whole world, which the last release can open. If that is slow, the same save also goes
- *   out with pieces. Both have the same id and the same world, so it does not matter which arrives first.
+ * - The last save first tries the whole world, so a sleeping world has no patches. If that is slow, the same save also
+ *   goes out with pieces. Both have the same id and the same world, so it does not matter which arrives first.
  */
 import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
 import { isWorldKey } from '../../store/row-key.ts'

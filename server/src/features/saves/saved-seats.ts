@@ -3,7 +3,6 @@
  * Its player does not leave when the room goes to sleep, and is away when the room wakes.
  */
 import type { CloseReason } from '@tickmesh/shared'
-import { LIFT_BAR } from '../../room/backup/seat-notes-for-rollback.ts'
 import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
@@ -144,9 +143,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
-    const before = notes.length
     this.#rows.note(notes, which)
-    if (notes.length > before && this.#rows.size === 0) notes.push(LIFT_BAR)
   }
 
   /** Seats the saved players who have no session: all of them, if the room has slept. */

@@ -21,9 +21,7 @@ import {
   runToCompletion,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
-import { packHead, type StandbyHead, withSavedSeats } from '../../room/backup/keyframe-header.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
-import { packNotes } from '../../room/backup/state-change-codec.ts'
 import {
   addWayBack,
   type MovingRoom,
@@ -37,7 +35,6 @@ import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-pr
 import { ROOM_GRACE } from '../../room/players/grace-periods.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
 import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
-import type { StateNote } from '../../room/state/replicated-state-api.ts'
 import type { Content } from '../../store/store-api.ts'
 import { IN_PIECES, PIECE_LETTERS } from '../../store/world-pieces.ts'
 import { applyPatch } from './byte-patch.ts'
@@ -62,7 +59,7 @@ const SUM_DIGITS = 8
 /** A multiple of 3, so that the parts of base64 fit together. */
 const STEP_BYTES = 6_144
 const STEP_LETTERS = (STEP_BYTES / 3) * 4
-/** Releases without pieces open no longer text. */
+/** A longer text is always stored in pieces. */
 export const MAX_WHOLE_LETTERS = (4_194_304 + 1_024) / 0.75
 /** No world reaches this size: `opaque` may have 32 MiB, and the limits of the other parts add up to less than 96 MiB. */
 const MAX_BYTES = 134_217_728
@@ -81,15 +78,6 @@ const readKeyframe = readerOf(
 
 export function bytesOfWorld({ about, journal, session, level, back }: MovingRoom): number {
   return about.length + journal.length + session.length + (level?.length ?? 0) + (back?.length ?? 0)
-}
-
-/** Packs these parts of a saved world together, because its head must say whether its notes have seats. */
-export function packHeadAndNotes(
-  head: StandbyHead,
-  notes: readonly StateNote[],
-): Pick<MovingRoom, 'about' | 'session'> {
-  const hasSeats = notes.some(([kind]) => kind in SAVED_SEATS.checks)
-  return { about: packHead(hasSeats ? withSavedSeats(head) : head), session: packNotes(notes) }
 }
 
 /** A mistake in `rules.upgrade.back` must not stop the saves. The earlier build then refuses this world. */

@@ -33,7 +33,7 @@ export type BugRecord = readonly [bug: number, code: number]
 export interface StandbyHead {
   readonly game: string
   readonly schema: number
-  /** Always empty. Shards of 0.8.0 require it. */
+  /** Always empty. Standbys of protocol 4 require it. */
   readonly build: string
   /** The game's build name, if it has one. With the schema, it is the version of the match. */
   readonly buildName?: string
@@ -96,13 +96,8 @@ export function headOf(
   }
 }
 
-/**
- * Follows the id in the description of a game with a private state. 0.8.0 skips the notes of a state, and would resume or
- * save the room without it. It reads another version's world only by that description, and refuses one with another id.
- */
-const NEEDS_STATE = ', and the private state of the room needs Tickmesh 0.9.0 or later'
-/** The same, for a saved world with seats. 0.8.0 would drop them without `onLeave`, which may refund a stake. */
-const NEEDS_SEATS = ', and the saved seats of the room need Tickmesh 0.9.0 or later'
+/** 0.9.0 wrote this behind the id in the description of a game with a private state, or of a world with seats. */
+const FORMER_ID_SUFFIX = /, and the (private state|saved seats) of the room needs? Tickmesh 0\.9\.0 or later/g
 
 /** The part of a head that only other versions of the game need. */
 export function forOtherVersions(
@@ -110,21 +105,12 @@ export function forOtherVersions(
   rules: Pick<UntypedRules, 'upgrade'>,
 ): Pick<StandbyHead, 'backTo' | 'renamedFrom'> & { readonly definition: GameDescription } {
   const { back, renamedFrom } = functionsOf(rules)
-  const definition = { ...describeGame(game), id: game.state === undefined ? game.id : game.id + NEEDS_STATE }
-  return { definition, ...(back && { backTo: back.to }), ...(renamedFrom && { renamedFrom }) }
+  return { definition: describeGame(game), ...(back && { backTo: back.to }), ...(renamedFrom && { renamedFrom }) }
 }
 
 /** The game by which another version reads the copy, if the head describes it. */
 export function descriptionIn(head: StandbyHead | undefined): GameDescription | undefined {
-  return (
-    head?.definition && { ...head.definition, id: head.definition.id.replace(NEEDS_STATE, '').replace(NEEDS_SEATS, '') }
-  )
-}
-
-/** Returns the head of a saved world that has seats. */
-export function withSavedSeats(head: StandbyHead): StandbyHead {
-  const { definition } = head
-  return definition === undefined ? head : { ...head, definition: { ...definition, id: definition.id + NEEDS_SEATS } }
+  return head?.definition && { ...head.definition, id: head.definition.id.replace(FORMER_ID_SUFFIX, '') }
 }
 
 /** Throws BAD_ARGUMENT if `head` contains something other than plain data. */

@@ -9,7 +9,6 @@ import {
   diffAttributes,
   type JournalNote,
   type PlainObject,
-  withWholeLists,
 } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
@@ -88,10 +87,9 @@ export class MetadataChangeTracker {
     known.attributes = player.attributes.now
   }
 
-  /** The previous release cannot patch a list. It may be a standby, or read this journal after a rollback. */
   private noteAttributes(seat: number, before: Readonly<PlainObject>, after: Readonly<PlainObject>): void {
     const patch = diffAttributes(before, after)
-    if (patch !== undefined) this.notes.push(['attr', seat, withWholeLists(patch, after)])
+    if (patch !== undefined) this.notes.push(['attr', seat, patch])
   }
 
   /** Returns notes that describe the whole state, for the beginning of a journal. */

@@ -3,7 +3,7 @@
 import { ByteReader, ByteWriter, decodeControl, encodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import type { StateNote } from '../state/replicated-state-api.ts'
 import { STATE_OF_KIND } from './replicated-state-list.ts'
-import { addWrittenNotes, meaningOf } from './seat-notes-for-rollback.ts'
+import { meaningOf } from './former-seat-notes.ts'
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
 const NOTE_LIMITS = { ...SERVER_CONTROL_LIMITS, maxBytes: 327_680, maxStringBytes: 270_336 }
@@ -18,9 +18,7 @@ const END_MARKER = ['timer', 0, 0, 0, 'ended under Tickmesh 0.7 or later', null]
 /** Throws BAD_ARGUMENT if a note contains something other than plain data. */
 export function packNotes(notes: readonly StateNote[]): Uint8Array {
   if (notes.length === 0) return NOTHING
-  const written: StateNote[] = []
-  for (const note of notes) addWrittenNotes(written, note, NOTE_LIMITS)
-  const packed = written.map((note) => encodeControl(note, NOTE_LIMITS))
+  const packed = notes.map((note) => encodeControl(note, NOTE_LIMITS))
   const bytes = new Uint8Array(packed.reduce((sum, { length }) => sum + length + 5, 5))
   const writer = new ByteWriter().start(bytes)
   writer.varint(packed.length)

@@ -44,11 +44,8 @@ export class RoomTimerReads implements TimerReads {
   }
 
   seenBySteps(entity: RowView, column: TimerColumn, tick: number): void {
-    const { world, inputs } = this.#sim
-    // After a rollback, the previous release must not compute this tick.
-    inputs.isRepeatable = false
     // A late step has marked its copy of the past. It will run again on the present.
-    if (entity.world !== world) return
+    if (entity.world !== this.#sim.world) return
     this.#forgetOld(tick)
     const ticks = this.#seenTicks.get(column) ?? new Map<number, number>()
     this.#seenTicks.set(column, ticks.set((entity as View).id, tick))

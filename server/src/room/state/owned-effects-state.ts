@@ -8,7 +8,7 @@ import { ANY_DATA, NAME, STRING } from './state-change-validators.ts'
  * - `stored`: the database has it.
  * - `handled`: its handler has run, and the database may still have it.
  * - `failed`: its handler has thrown, and the database may not have parked it yet. An operator's edit has this stage once
- *   it is applied or refused, because the save must store its outcome, as 0.8.0 does for this stage only.
+ *   it is applied or refused, because a save stores the outcome of this stage only.
  */
 const STAGES = ['new', 'stored', 'handled', 'failed'] as const
 
