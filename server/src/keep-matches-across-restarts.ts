@@ -13,8 +13,7 @@ import { unpackRooms } from './journal/room-archive-codec.ts'
 import { within } from './journal/timeouts.ts'
 import { openJournalFolder } from './lock-journals.ts'
 import type { Log } from './log/log-line.ts'
-import { Database, type Requests } from './store/database.ts'
-import { NOT_MIGRATED } from './store/unknown-operation.ts'
+import type { Requests } from './store/database.ts'
 import type { TickTimer } from './tick/tick-timer.ts'
 
 interface Setting {
@@ -46,7 +45,7 @@ const COLLECT_MS = 4_000
 /** Returns undefined if neither the folder nor the database can keep matches. The server then drains as usual. */
 export async function keepMatches(setting: Setting): Promise<KeptMatches | undefined> {
   const { dir, name, host, database, timer, log } = setting
-  const shared = await sharedDatabase(setting)
+  const shared = sharedDatabase(setting)
   const folder = await openJournalFolder(dir, timer, log, setting.codeHash).catch((error: unknown) => {
     const ends = shared === undefined ? 'A restart' : 'A crash'
     const message = `cannot use ${dir} for journals: ${messageOf(error)}. ${ends} ends all matches. Give this server a writable folder of its own with --matches-dir.`
@@ -86,7 +85,7 @@ export async function keepMatches(setting: Setting): Promise<KeptMatches | undef
 /** Moves the rooms that a single server has left in the database into a shard's folder. */
 export async function collectMatches(setting: DatabaseSetting, store: JournalStore): Promise<void> {
   const { name, timer, log } = setting
-  const shared = await sharedDatabase(setting)
+  const shared = sharedDatabase(setting)
   if (shared === undefined) return
   const failed = (message: string) => log({ level: 'error', event: 'handover-failed', message })
   const untilMs = timer.nowMs() + COLLECT_MS
@@ -104,13 +103,6 @@ export async function collectMatches(setting: DatabaseSetting, store: JournalSto
     .catch((error: unknown) => failed(`cannot look for a single server's matches in the database: ${messageOf(error)}`))
 }
 
-async function sharedDatabase({ database, name, timer, log }: DatabaseSetting): Promise<Requests | undefined> {
-  if (database?.shared === undefined) return undefined
-  // The probe has its own client, so that a missing procedure does not mark the server's database as unavailable.
-  const apart = new Database(database.shared, timer, () => {})
-  await new Promise((resolve) => apart.ask('readHandover', { name }, resolve))
-  if (apart.problem !== NOT_MIGRATED) return database.saves.database
-  const message = `only a server on this volume can resume the matches: ${NOT_MIGRATED}. Start once as the tables' owner.`
-  log({ level: 'warn', event: 'handover-failed', message })
-  return undefined
+function sharedDatabase({ database }: DatabaseSetting): Requests | undefined {
+  return database?.shared && database.saves.database
 }

@@ -17,7 +17,7 @@ const rules = defineRules(game, {
   },
 })
 
-function farDatabase(canBatch = true) {
+function farDatabase() {
   const { clock, memory, start, run } = regionsLab(game, rules)
   const after = (ms: number, work: () => void) => void clock.at(clock.now() + ms, work)
   const state = { connected: 0, isDown: false, refuses: (_request: Queued) => false }
@@ -31,7 +31,6 @@ function farDatabase(canBatch = true) {
         state.connected++
         done()
       }),
-    canBatch: () => canBatch,
     send(requests, done) {
       messages.push(requests)
       after(RTT_MS, () => {
@@ -108,13 +107,14 @@ it('the first join of a room needs two round trips, and the spare run ends with 
   expect(server.asked).toEqual([])
 })
 
-it('without batches, a flood of saves or of joins leaves a connection to the other, and renewals go first', async () => {
-  for (const flood of ['save', 'isAdopted'] as const) {
-    const { ask, state, run } = farDatabase(false)
+it('a flood in the lane of saves or of joins leaves a connection to the other, and renewals go first', async () => {
+  // No batch takes these requests.
+  for (const flood of ['countEffects', 'issuers'] as const) {
+    const { ask, state, run } = farDatabase()
     state.connected = 4
     const given = { ...saveOf('a'), account: 'ann' }
-    const many = Array.from({ length: 100 }, () => ask(flood, given))
-    const others = [ask(flood === 'save' ? 'isAdopted' : 'save', given), ask('renew', { runs: [] })]
+    const many = Array.from({ length: 100 }, () => ask(flood, null))
+    const others = [ask(flood === 'countEffects' ? 'isAdopted' : 'save', given), ask('renew', { runs: [] })]
     await run(4_000)
     expect(others.map(({ ms }) => ms)).toEqual([RTT_MS, 2 * RTT_MS])
     expect(many.at(-1)?.problem).toBe('all 4 connections were busy for 3000 ms')

@@ -7,7 +7,6 @@ import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
 import { readWorld } from '../../server/src/features/saves/stored-world.ts'
 import type { Operation, Store } from '../../server/src/store/store-api.ts'
-import { UNKNOWN_OPERATION } from '../../server/src/store/unknown-operation.ts'
 import { purse } from './town.ts'
 
 const open = await loadSqlite()
@@ -206,15 +205,6 @@ it('pieces that the database has lost are written again, and no character is sav
   await save()
   expect(seen).toEqual(Array(2).fill([state, character]))
   expect([saved(), row('player:main:ann').data]).toEqual([live(), '{"gold":9}'])
-})
-
-it('a store that knows no pieces gets whole worlds, and does not count as away', async () => {
-  const { link, join, pay, save, live, saved, row, events } = town(60)
-  link.problemOf = (name) => (name === 'addPiece' ? UNKNOWN_OPERATION : undefined)
-  await join()
-  pay(1)
-  await save()
-  expect([row().version, saved(), events]).toEqual([2, live(), []])
 })
 
 it('a world whose newest piece is missing is refused, and does not wake as an older one', async () => {

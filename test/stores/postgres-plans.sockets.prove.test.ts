@@ -2,9 +2,9 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
-import { chooseProcedure, SET_UP, STORED_PROCEDURES } from '../../server/src/database/postgres-set-up.ts'
+import { PROCEDURES, SET_UP } from '../../server/src/database/postgres-set-up.ts'
 import { TRANSACTIONS } from '../../server/src/database/sql-statements.ts'
-import { callOf, type StoredProcedure } from '../../server/src/database/stored-procedures.ts'
+import { callOf } from '../../server/src/database/stored-procedures.ts'
 import { type Transaction, valuesOf } from '../../server/src/database/transaction.ts'
 import type { Operation } from '../../server/src/store/store-api.ts'
 import { ACTIVE, empty, fill, LISTED, QUEUES, REQUESTS, ROWS, TABLES } from './postgres-plan-data.ts'
@@ -76,7 +76,6 @@ async function runAll(before: string | undefined) {
   await admin.query('SET session_replication_role = replica')
   if (before !== undefined) await admin.query(before).then(() => admin.query('VACUUM ANALYZE'))
   await admin.query(`${empty(TABLES)}; ${fill()}; RESET session_replication_role`)
-  const stored = (await admin.query<StoredProcedure>(STORED_PROCEDURES)).rows
   const firstColumns = new Map((await admin.query(FIRST_COLUMNS)).rows.map(({ name, attname }) => [name, attname]))
 
   const plans: { 'Query Text': string; Plan: Plan }[] = []
@@ -85,7 +84,7 @@ async function runAll(before: string | undefined) {
   const unreached = new Set(READS)
   const steps = []
   for (const [name, given] of [...CALLS, ['sweep', {}] as const]) {
-    const { sql, values } = callOf(chooseProcedure(name, stored) as StoredProcedure, { ...given, drawn: randomUUID() })
+    const { sql, values } = callOf(PROCEDURES.get(name) ?? expect.unreachable(), { ...given, drawn: randomUUID() })
     const { answer } = (await admin.query(sql, values)).rows[0]
     for (const read of Object.keys(answer)) unreached.delete(`${name}.${read}`)
     expect(plans, name).not.toEqual([])

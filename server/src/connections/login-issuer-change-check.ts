@@ -5,8 +5,8 @@ import type { LoginCheck } from '../store/account-resolver.ts'
 import { badOption } from './login-keys.ts'
 import type { LoginProvider } from './login-options.ts'
 
-/** Rejects with NOT_READY while the database is away. Undefined: the tables are not migrated. */
-export type ReadIssuers = () => Promise<readonly string[] | undefined>
+/** Rejects with NOT_READY while the database is away. */
+export type ReadIssuers = () => Promise<readonly string[]>
 
 /** Throws BAD_ARGUMENT. If the database is away, the server starts, and logins wait until the comparison has passed. */
 export async function withKnownIssuers(
@@ -38,9 +38,7 @@ export async function withKnownIssuers(
 }
 
 /** Throws if one issuer has gone and another is new. Returns a warning if an issuer has only gone. */
-function compare(providers: readonly LoginProvider[], stored: readonly string[] | undefined): string | undefined {
-  if (stored === undefined)
-    return 'the database schema is too old to notice a changed issuer, or to save anonymous users as guests. Migrate the tables.'
+function compare(providers: readonly LoginProvider[], stored: readonly string[]): string | undefined {
   const used = providers.map(({ issuer, storedAs = issuer }) => storedAs)
   const ignored = providers.flatMap(({ ignoredIssuers = [] }) => ignoredIssuers)
   const gone = stored.filter((issuer) => !used.includes(issuer) && !ignored.includes(issuer))

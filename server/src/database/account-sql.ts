@@ -84,7 +84,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       { as: 'names', sql: `SELECT DISTINCT player_name AS name ${OWN_ROWS} AND player_name IS NOT NULL` },
       {
         as: 'rooms',
-        // A stored procedure of an earlier release leaves the place of the run before it.
+        // A `place` counts only for the run that it names.
         sql: `SELECT substr(place, length(run) + 2) AS room ${OWN_ROWS} AND COALESCE(substr(place, 1, length(run) + 1) = run || ' ', false)
               AND EXISTS (SELECT 1 FROM tickmesh_runs WHERE id = run AND seen_ms > :now - ${SILENT_MS})`,
       },

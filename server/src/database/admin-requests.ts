@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 import { Database, type Requests } from '../store/database.ts'
 import type { Store } from '../store/store-api.ts'
-import { NOT_MIGRATED, UNKNOWN_OPERATION } from '../store/unknown-operation.ts'
+import { UNKNOWN_OPERATION } from '../store/unknown-operation.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 
 export function operatorRequests(store: Store, timer: TickTimer): Requests {
@@ -18,6 +18,5 @@ export function operatorRequests(store: Store, timer: TickTimer): Requests {
 
 function explained(problem: string): NetError {
   if (problem === UNKNOWN_OPERATION) return new NetError('BAD_STATE', `${problem}.`, 'Restart it.')
-  if (problem === NOT_MIGRATED) return new NetError('BAD_STATE', `${problem}.`, "Connect once as the tables' owner.")
   return new NetError('NOT_READY', `the game's database does not answer: ${problem}.`, 'Try again in a moment.')
 }

@@ -87,7 +87,6 @@ type Parts = Pick<AccountContext, 'database' | 'timer' | 'games' | 'onScores' | 
 }
 
 type Operator = Parts & { readonly by: string }
-type Begun = Awaited<ReturnType<typeof begin>>
 type MakeEdit = (kind: CharacterValidator, history: History) => Edited
 
 const DROPPED = { code: 'BAD_STATE', text: 'the change was refused, and an operator has dropped it.' } as const
@@ -164,16 +163,14 @@ async function begin(parts: Operator, action: string, account: string, options: 
   const { kind, key, read } = await find(parts, account, character)
   const row = { id: editRowId(key, id), owner: key }
   let isKept = false
-  let canWait = true
   async function look(): Promise<Edited | undefined> {
     const history = await read()
-    // Releases up to 0.8.0 keep ids only in the history. See edit-triggers.ts for an id that they get later.
+    // Releases up to 0.8.0 kept ids only in the history.
     isKept = history.states.some((state) => state.edit === id)
     if (isKept) return undefined
     // Read after the character, so a change that the character has already is known here.
-    const { state, cannotWait } = await editStatus(database, row)
+    const { state } = await editStatus(database, row)
     if (state !== 'unknown') return undefined
-    canWait = cannotWait !== true
     const edited = make(kind, history)
     if (edited.doubts.length === 0 || force === true) return edited
     throw new NetError('BAD_ARGUMENT', `${edited.doubts.join('; ')}.`, 'If that is right, force the change.')
@@ -187,7 +184,7 @@ async function begin(parts: Operator, action: string, account: string, options: 
     return record.add(entry, { ...entry, detail: [scope, ...values].join('; ') })
   }
   const preview = await look()
-  return { id, kind, row, look, note, preview, isInHistory: isKept, canWait }
+  return { id, kind, row, look, note, preview, isInHistory: isKept }
 }
 
 async function change(
@@ -197,11 +194,9 @@ async function change(
   options: EditOptions,
 ): Promise<EditResult> {
   const { database, timer } = parts
-  const begun = await begin(parts, 'change', account, options, (kind, { now, states }) =>
+  const { id, kind, row, note, preview, isInHistory } = await begin(parts, 'change', account, options, (kind, { now, states }) =>
     kind.change(now, changes, (options.strict ?? true) ? states.slice(-EXAMPLE_SAVES) : undefined),
   )
-  if (!begun.canWait) return saveDirectly(parts, account, begun, options)
-  const { id, kind, row, note, preview, isInHistory } = begun
   const expected = preview?.differences ?? []
   if (options.dryRun === true) return { differences: expected, isRepeated: preview === undefined }
   const data = preview && JSON.stringify(packEdit(id, kind.version, changes))
@@ -229,19 +224,14 @@ async function change(
   return { differences: isRepeated ? [] : applied, isRepeated, ...(state === 'pending' && { isPending: true }) }
 }
 
+/** Takes the character from its room. One save has the edit, its id in the history, and its receipt. */
 async function goBack(parts: Operator, account: string, serial: number, options: EditOptions): Promise<EditResult> {
-  const begun = await begin(parts, 'goBack', account, options, (kind, { now, states }) => {
+  const { database, timer } = parts
+  const { id, row, look, note, preview } = await begin(parts, 'goBack', account, options, (kind, { now, states }) => {
     const state = states.find((one) => one.serial === serial)
     if (state !== undefined) return kind.replace(now, state)
     throw new NetError('BAD_ARGUMENT', `the character has no earlier save ${serial}.`, 'Look at its history again.')
   })
-  return saveDirectly(parts, account, begun, options)
-}
-
-/** Takes the character from its room. One save has the edit, its id in the history, and its receipt, so it needs no trigger. */
-async function saveDirectly(parts: Operator, account: string, begun: Begun, options: EditOptions): Promise<EditResult> {
-  const { database, timer } = parts
-  const { id, row, look, note, preview } = begun
   // The preview comes first, so that a bad request removes no player. `contentOf` checks again while it holds the row.
   let edited = preview
   let isSent = false

@@ -19,7 +19,6 @@ export interface QueueHost {
   /** How many connections are ready, whether idle or in use. */
   connected(): number
   connect(done: (problem?: Outcome) => void): void
-  canBatch(): boolean
   /** Runs the requests in one round trip, each in its own transaction. */
   send(requests: readonly Queued[], done: (sent: Sent) => void): void
 }
@@ -143,7 +142,7 @@ export class ConnectionPoolQueue {
   }
 
   #send(lane: Lane): void {
-    const batch = lane.waiting.splice(0, this.#host.canBatch() ? batchSize(lane.waiting) : 1)
+    const batch = lane.waiting.splice(0, batchSize(lane.waiting))
     lane.sending++
     this.#host.send(batch, (sent) => {
       lane.sending--

@@ -1,4 +1,4 @@
-/** The SQL of deliveries. They and their receipts are rows of the outbox, because 0.8.0 refuses to back up an unknown table. */
+/** The SQL of deliveries. They and their receipts are rows of the outbox. */
 import {
   ANY_GAME,
   APPLIED,
@@ -14,7 +14,7 @@ import { type Statements, type Transactions, tableOf } from './transaction.ts'
 const listed = (list: string) => `(SELECT value FROM jsonb_array_elements_text(${list}))`
 const ofOwner = (column: string) => `(SELECT ${column} FROM tickmesh_saved WHERE key = own.owner)`
 const COLUMNS = 'id, state, game, room, name, data, digest, origin, serial, added_ms, due_ms'
-/** Every release sweeps a finished row `FINISHED_DAYS` after its `due_ms`. */
+/** The sweep deletes a finished row `FINISHED_DAYS` after its `due_ms`. */
 const RECEIPT_DUE = `:now + ${(RECEIPT_DAYS - FINISHED_DAYS) * 86_400_000}`
 const receiptRow = (id: string, digest: string) =>
   `${id}, 'finished', '${ANY_GAME}', '', '', '', ${digest}, '', 0, :now, ${RECEIPT_DUE}`
@@ -120,12 +120,11 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
         sql: `SELECT id FROM tickmesh_runs WHERE id = (SELECT run FROM tickmesh_saved WHERE key = :owner) AND seen_ms > :now - :silentMs`,
       },
     ],
-    // PostgreSQL's store adds `missingTriggers`.
-    result({ rows = [], holders = [], missingTriggers }, { id }) {
+    result({ rows = [], holders = [] }, { id }) {
       const [row, isHeld] = [rows.find((one) => one.id === id), holders.length > 0]
       if (row === undefined && rows.length > 0) return { state: 'applied', outcome: null, isHeld }
       if (row === undefined)
-        return { state: 'unknown', outcome: null, isHeld, ...(missingTriggers && { cannotWait: true as const }) }
+        return { state: 'unknown', outcome: null, isHeld }
       if (row.state === 'answered') return { state: 'pending', outcome: null, isHeld }
       const outcome = row.outcome === null ? null : String(row.outcome)
       return { state: row.refused === 1 ? 'refused' : 'applied', outcome, isHeld }

@@ -1,4 +1,4 @@
-/** The SQL for handing rooms to the next server. It uses rows of `tickmesh_meta`, which earlier releases ignore. */
+/** The SQL for handing rooms to the next server. It uses rows of `tickmesh_meta`. */
 import type { HandoverOperations } from '../store/store-api.ts'
 import type { Found, Transactions } from './transaction.ts'
 

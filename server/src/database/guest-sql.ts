@@ -1,6 +1,6 @@
 /**
- * The SQL of guests' last visits. Each is a row of `tickmesh_decisions`, because earlier releases refuse to back up a
- * table or column that they do not know. Its `hash` is the account, which is the hash of the guest's secret.
+ * The SQL of guests' last visits. Each is a row of `tickmesh_decisions`.
+ * Its `hash` is the account, which is the hash of the guest's secret.
  */
 import type { GuestOperations } from '../store/guest-api.ts'
 import { NOTED } from '../store/store-api.ts'

@@ -189,7 +189,7 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
         effects: effectsOf<ClaimedEffect>(claimed),
         parked: typed(expired.filter(({ state }) => state === 'parked').map(({ state, ...effect }) => effect)),
         nextInMs: ms === null ? null : Math.max(0, Number(ms)),
-        nowMs: clock && Number(clock[0]?.ms),
+        nowMs: Number(clock?.[0]?.ms),
       }
     },
   },

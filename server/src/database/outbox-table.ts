@@ -1,8 +1,4 @@
-/**
- * The table of the outbox. Releases up to 0.7.0 refuse to back up or restore an unknown table `tickmesh_*`, so its name begins
- * otherwise. It is no counted addition, because their restore brings the count without the table. Creating it locks no other
- * table.
- */
+/** The table of the outbox. It is no counted addition, because a stored database may have the count without the table. */
 export const OUTBOX = 'tickmesh2_outbox'
 
 export const IS_ACTIVE = `state IN ('waiting', 'running')`
@@ -10,7 +6,7 @@ export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
 
 /**
  * - `state` is that of an `OutboxEntry`, or `finished`: only the id and the `digest` of the data are left.
- * - `added_ms` of an effect with a key is its `version`, in ms. Release 0.8.0 refuses to back up a column that it does not know.
+ * - `added_ms` of an effect with a key is its `version`, in ms.
  * - `due_ms` is when the next attempt is due, the lease expires, or the effect was finished.
  * - `parked_because` is that of an `OutboxEntry`. It counts only while the row is parked.
  * - `key` is JSON, because a text column cannot hold NUL.

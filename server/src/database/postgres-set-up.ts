@@ -6,12 +6,11 @@
  */
 import { closeToPublic } from '../store-client/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
-import { postgresEditTriggers } from './edit-triggers.ts'
 import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
-import { EFFECTS_OF_SAVE } from './outbox-sql.ts'
+import { dropRetiredInPostgres } from './retired-objects.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
-import { batchOf, extendedCopyOf, type Procedure, procedureOf, type StoredProcedure } from './stored-procedures.ts'
+import { batchOf, type Procedure, procedureOf } from './stored-procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 
 export const SET_UP_MS = 10_000
@@ -40,16 +39,11 @@ const COPY_GRANTS = `EXECUTE COALESCE((SELECT string_agg(format('GRANT %s ON ${O
     CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END), '; ')
   FROM (${grantsOn('tickmesh_saved')} INTERSECT ${grantsOn('tickmesh_runs')}) AS grants), '')`
 
-const tablesOf = (sql: string, verbs: string) => [
-  ...new Set(Array.from(sql.matchAll(new RegExp(`(?:${verbs}) TABLE (\\w+)`, 'g')), ([, table = '']) => table)),
-]
-/** These are missing, or lack columns, while an addition waits. */
-const WAITING_TABLES = new RegExp(`\\b(?:${tablesOf(ADDITIONS.join(), 'ALTER|CREATE').join('|')})\\b`)
 const IS_COMPLETE = `(${READ_ADDITIONS}) >= ${ADDITIONS.length}`
 
 /** The first lock stops only autovacuum. A failed attempt gives its locks back, so saves go on between the attempts. */
 function addition(sql: string, at: number): string {
-  const altered = tablesOf(sql, 'ALTER')
+  const altered = [...new Set(sql.match(/(?<=ALTER TABLE )\w+/g))]
   return `IF (${READ_ADDITIONS}) = ${at} THEN
     ${altered.map((table) => `LOCK TABLE ${table} IN SHARE UPDATE EXCLUSIVE MODE;`).join(' ')}
     FOR attempt IN 1 .. 20 LOOP
@@ -64,17 +58,7 @@ function addition(sql: string, at: number): string {
   END IF;`
 }
 
-/** Until its tables are complete, a procedure does not exist, so `chooseProcedure` takes that of an earlier release. */
-function procedure({ name, create }: Procedure): string {
-  // The outbox reads only the first columns of other tables.
-  const hasTables = WAITING_TABLES.test(create) && !/^tickmesh_\w*effect/.test(name) ? `AND ${IS_COMPLETE}` : ''
-  return `IF to_regproc('${name}') IS NULL ${hasTables} THEN ${create}; END IF;`
-}
-
-const IS_TRUSTED = `has_table_privilege(proowner, 'tickmesh_saved', 'UPDATE')`
-/** While an addition waits, saves use a copy of this procedure that also changes the outbox. */
-const NEWEST_SAVE = `SELECT oid, proname, proargnames, prosrc FROM pg_proc
-  WHERE proname ~ '^tickmesh_save_[0-9a-f]{8}$' AND pg_function_is_visible(oid) AND ${IS_TRUSTED} ORDER BY oid DESC LIMIT 1`
+const procedure = ({ name, create }: Procedure) => `IF to_regproc('${name}') IS NULL THEN ${create}; END IF;`
 
 /** Shards may start at once, so they take turns by a lock. Its number is "tick" in ASCII. */
 export const SET_UP = [
@@ -88,32 +72,13 @@ export const SET_UP = [
     IF (${READ_FORMAT}) > ${MIGRATIONS.length} THEN RETURN; END IF;
     ${MIGRATIONS.map((sql, at) => `IF (${READ_FORMAT}) = ${at} THEN ${sql}; END IF;`).join('\n')}
     ${ADDITIONS.map(addition).join('\n')}
+    IF NOT ${IS_COMPLETE} THEN RETURN; END IF;
     IF to_regclass('${OUTBOX}') IS NULL THEN ${REQUIRE_OWNER}; ${CREATE_OUTBOX}; ${COPY_GRANTS}; END IF;
-    IF ${IS_COMPLETE} AND NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
-    IF ${IS_COMPLETE} THEN ${postgresEditTriggers(STOP_SAVES)} END IF;
+    IF NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
     ${[...PROCEDURES.values()].map(procedure).join('\n')}
-    IF NOT ${IS_COMPLETE} THEN ${extendedCopyOf(NEWEST_SAVE, EFFECTS_OF_SAVE)}; END IF;
+    ${dropRetiredInPostgres(STOP_SAVES)}
   END $all$`,
   closeToPublic('tickmesh_'),
   closeToPublic(OUTBOX),
   `SELECT (${READ_FORMAT}), NOT ${IS_COMPLETE} AS "waitsForBackup"`,
 ]
-
-/** The tables that the user cannot both read and write. */
-export const DENIED_TABLES = `SELECT relname::text FROM pg_class, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS needed
-  WHERE relname ~ '^tickmesh2?_' AND relkind = 'r' AND pg_table_is_visible(oid)
-  AND (row_security_active(oid) OR NOT has_table_privilege(oid, needed))`
-
-/** Returns each `StoredProcedure`, the newest first. One of another release counts only if its creator may write saves. */
-export const STORED_PROCEDURES = `SELECT proname::text AS name, array_remove(proargnames, 'answer') AS inputs,
-    has_function_privilege(oid, 'EXECUTE') AND NOT prosrc ~ ANY (ARRAY(${DENIED_TABLES})) AS usable
-  FROM pg_proc WHERE proname ~ '^tickmesh_[a-z]+_[0-9a-f]{8}$' AND pg_function_is_visible(oid)
-  AND (proname = ANY ('{${[...PROCEDURES.values()].map(({ name }) => name)}}') OR ${IS_TRUSTED})
-  ORDER BY oid DESC`
-
-/** A user that cannot migrate the tables, or use the added ones, gets the procedure that an earlier release has left. */
-export function chooseProcedure(operation: string, stored: readonly StoredProcedure[]): StoredProcedure | undefined {
-  const current = stored.find(({ name }) => name === PROCEDURES.get(operation)?.name)
-  if (current?.usable) return current
-  return stored.find(({ name, usable }) => usable && name.startsWith(`tickmesh_${operation.toLowerCase()}_`)) ?? current
-}

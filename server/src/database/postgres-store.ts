@@ -2,7 +2,6 @@
 import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import type { Given, Operation } from '../store/store-api.ts'
-import { NOT_MIGRATED } from '../store/unknown-operation.ts'
 import { isPermanentError, postgresAt, postgresProblem, sqlStateOf } from '../store-client/postgres-url.ts'
 import {
   ANSWER_MS,
@@ -11,69 +10,54 @@ import {
   type Queued,
   type QueueHost,
 } from './connection-pool-queue.ts'
-import { HAS_EDIT_TRIGGERS } from './edit-triggers.ts'
-import {
-  BATCH_PROCEDURE,
-  chooseProcedure,
-  DENIED_TABLES,
-  PROCEDURES,
-  SET_UP,
-  SET_UP_MS,
-  STORED_PROCEDURES,
-} from './postgres-set-up.ts'
+import { BATCH_PROCEDURE, PROCEDURES, SET_UP, SET_UP_MS } from './postgres-set-up.ts'
 import { TRANSACTIONS } from './sql-statements.ts'
-import { batchCallOf, type Call, callOf, type StoredProcedure } from './stored-procedures.ts'
-import { CREATE_META, checkFormat, MIGRATIONS, READ_FORMAT } from './table-schema.ts'
-import { type Backend, failure, type Opening, type Outcome, type Request, type Warn } from './thread-messages.ts'
+import { batchCallOf, type Call, callOf } from './stored-procedures.ts'
+import { CREATE_META, checkFormat, READ_FORMAT } from './table-schema.ts'
+import { type Backend, failure, type Opening, type Outcome, type Request } from './thread-messages.ts'
 import { type Found, type Transaction, type Value, valuesOf } from './transaction.ts'
 
 const DEADLOCK = '40P01'
 const UNDEFINED_TABLE = '42P01'
-const NO_PRIVILEGE = '42501'
 const GRANT = 'Connect as the user that owns the tables tickmesh*, or as a member of it, with CREATE on its schema.'
-const LIMITED = `${NOT_MIGRATED}, so saves work as in the earlier Tickmesh. Later features are off, which can include the outbox, deliveries, the lock on an absent shard's saves, save history, undo, seasons, score deletion, guests' retention and the audit log. Start once as the owner of the tables tickmesh*, grant this user all rights on them, and restart.`
-const DEFERRED =
-  'a backup or another long query is reading the tables, so their migration waits for its end. Until then, saves work as in the earlier Tickmesh, and later features are off. The server keeps trying, and needs no restart.'
-const NO_TRIGGERS =
-  'this user may not create the triggers for edits, so accounts.change disconnects an online player. Start once as the owner of the tables tickmesh*, or GRANT TRIGGER ON tickmesh_earlier, tickmesh2_outbox to this user, and restart.'
-const RETRY_MIGRATION_MS = 5_000
+const WAITS_FOR_BACKUP = 'a backup or another long query is reading the tables, so their migration waits for its end'
 /** A call that times out is undone. A sweep may have to delete large rows, and nothing waits for it. */
 const SWEEP_MS = 10_000
 
 /** A migration builds indexes, so it gets another second for each megabyte of its tables. */
 const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`
-const READ_SET_UP = [
-  'SET LOCAL row_security = off',
-  `SELECT (${READ_FORMAT}), ${HAS_EDIT_TRIGGERS} AS "hasEditTriggers", COALESCE(json_agg(found), '[]') AS stored
-   FROM (${STORED_PROCEDURES}) AS found`,
-]
 
-const tablesIn = (sql: unknown) => `ANY ('{${[...new Set(JSON.stringify(sql).match(/tickmesh2?_\w+/g))]}}')`
+const TABLES = [...new Set(JSON.stringify(TRANSACTIONS).match(/tickmesh2?_\w+/g))]
+const DENIED_TABLE = `SELECT 'table ' || relname FROM pg_class, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS needed
+  WHERE relname = ANY ('{${TABLES}}') AND relkind = 'r' AND pg_table_is_visible(oid)
+  AND (row_security_active(oid) OR NOT has_table_privilege(oid, needed))`
+const DENIED_PROCEDURE = `SELECT 'procedure ' || proname FROM pg_proc
+  WHERE proname = ANY ('{${[...PROCEDURES.values()].map(({ name }) => name)}}') AND pg_function_is_visible(oid)
+  AND NOT has_function_privilege(oid, 'EXECUTE')`
 /** Fails as a save would, if the database is read-only or the user lacks a right. Changes nothing. */
 const TRY_WRITING = [
   'SET LOCAL row_security = off',
   `SET LOCAL lock_timeout = ${ANSWER_MS}`,
   `DO $try$ DECLARE denied text; BEGIN
     UPDATE tickmesh_meta SET value = '' WHERE false;
-    SELECT relname INTO denied FROM (${DENIED_TABLES}) AS tables WHERE relname = ${tablesIn(MIGRATIONS)} OR relname = ${tablesIn(TRANSACTIONS)}
-      AND NOT EXISTS (SELECT FROM (${STORED_PROCEDURES}) AS stored WHERE usable AND name ~ '^tickmesh_save_');
-    IF denied IS NOT NULL THEN RAISE insufficient_privilege USING MESSAGE = 'permission denied for table ' || denied; END IF;
+    denied = (${DENIED_TABLE} UNION ALL ${DENIED_PROCEDURE} LIMIT 1);
+    IF denied IS NOT NULL THEN RAISE insufficient_privilege USING MESSAGE = 'permission denied for ' || denied; END IF;
   END $try$`,
   READ_FORMAT,
 ]
 
 type Postgres = Awaited<ReturnType<typeof postgresAt>>
 
-/** Throws if a setting is wrong. If PostgreSQL is only away, the server starts, and later requests set it up. */
-export async function openPostgresStore(opening: Opening, warn?: Warn): Promise<Backend> {
+/** Throws if a setting is wrong. If PostgreSQL is away or a backup delays its migration, the server starts, and later requests set it up. */
+export async function openPostgresStore(opening: Opening): Promise<Backend> {
   const { where, mustWrite, connections = DEFAULT_CONNECTIONS } = opening
   const postgres = await connectionsTo(where, connections)
-  const store = new PostgresStore(postgres, connections, warn)
+  const store = new PostgresStore(postgres, connections)
   try {
     await store.setUp()
     if (mustWrite) await run(postgres, TRY_WRITING, ANSWER_MS)
   } catch (error) {
-    if (error instanceof RequestError && !error.isLasting) return store
+    if (error instanceof MigrationDelay || (error instanceof RequestError && !error.isLasting)) return store
     await store.close()
     throw error
   }
@@ -98,18 +82,10 @@ export async function examinePostgres(url: string): Promise<{ readonly isUncheck
 class PostgresStore implements Backend {
   readonly #postgres: Postgres
   readonly #queue: ConnectionPoolQueue
-  /** A batch calls the procedures of this release, so the user must be able to use all of them. */
-  #canBatch = false
-  #hasEditTriggers = false
-  readonly #warn: Warn | undefined
-  #setUp: Promise<readonly StoredProcedure[]> | undefined
-  /** Set once the migration has had to wait for a backup. */
-  #retry: NodeJS.Timeout | undefined
-  #isClosed = false
+  #setUp: Promise<void> | undefined
 
-  constructor(postgres: Postgres, connections: number, warn: Warn | undefined) {
+  constructor(postgres: Postgres, connections: number) {
     this.#postgres = postgres
-    this.#warn = warn
     const host: QueueHost = {
       nowMs: () => performance.now(),
       connected: () => postgres.connections.connected,
@@ -118,7 +94,6 @@ class PostgresStore implements Backend {
           () => done(),
           (error: unknown) => done(failure(error)),
         ),
-      canBatch: () => this.#canBatch,
       send: (requests, done) =>
         void this.#send(requests).then(done, (error: unknown) =>
           done({ ...failure(error), isRefused: error instanceof RequestError && error.state !== '' }),
@@ -127,7 +102,7 @@ class PostgresStore implements Backend {
     this.#queue = new ConnectionPoolQueue(host, connections)
   }
 
-  setUp(): Promise<readonly StoredProcedure[]> {
+  setUp(): Promise<void> {
     this.#setUp ??= this.#migrate().catch((error: unknown) => {
       this.#setUp = undefined
       throw error
@@ -135,41 +110,11 @@ class PostgresStore implements Backend {
     return this.#setUp
   }
 
-  async #migrate(): Promise<readonly StoredProcedure[]> {
+  async #migrate(): Promise<void> {
     const { ms } = await run(this.#postgres, [READ_EXTRA_MS], SET_UP_MS)
-    let refusal: RequestError | undefined
-    const state = await run(this.#postgres, SET_UP, SET_UP_MS + Number(ms)).catch((error: RequestError) => {
-      // Without tables, there is no earlier release to fall back on.
-      if (error.state !== NO_PRIVILEGE || ms === null) throw error
-      refusal = error
-    })
-    const { format, stored, hasEditTriggers } = await run(this.#postgres, READ_SET_UP, SET_UP_MS)
+    const { format, waitsForBackup } = await run(this.#postgres, SET_UP, SET_UP_MS + Number(ms))
     checkFormat(format)
-    if (refusal !== undefined && chooseProcedure('save', stored) === undefined) throw refusal
-    this.#hasEditTriggers = hasEditTriggers
-    if (state?.waitsForBackup) {
-      if (this.#retry === undefined) this.#warn?.(DEFERRED)
-      this.#migrateLater()
-    } else if ([...PROCEDURES].some(([operation, { name }]) => chooseProcedure(operation, stored)?.name !== name))
-      this.#warn?.(LIMITED)
-    else {
-      this.#canBatch = chooseProcedure('batch', stored)?.usable === true
-      if (!hasEditTriggers) this.#warn?.(NO_TRIGGERS)
-    }
-    return stored
-  }
-
-  /** Requests do not wait for these attempts. */
-  #migrateLater(): void {
-    if (this.#isClosed) return
-    const attempt = () =>
-      this.#migrate().then(
-        (stored) => {
-          this.#setUp = Promise.resolve(stored)
-        },
-        () => this.#migrateLater(),
-      )
-    this.#retry = setTimeout(attempt, RETRY_MIGRATION_MS).unref()
+    if (waitsForBackup) throw new MigrationDelay(WAITS_FOR_BACKUP)
   }
 
   handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
@@ -182,8 +127,6 @@ class PostgresStore implements Backend {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true
-    clearTimeout(this.#retry)
     this.#queue.clear()
     this.#postgres.connections.close()
   }
@@ -195,21 +138,10 @@ class PostgresStore implements Backend {
   }
 
   async #send(requests: readonly Queued[]): Promise<Outcome[]> {
-    const stored = await this.setUp()
+    await this.setUp()
     const calls = requests.map(({ name, given }) => {
-      const procedure = chooseProcedure(name, stored)
-      if (procedure === undefined) throw new Error(NOT_MIGRATED)
-      // An erasure must tell tables that this user lacks from a database that is away.
-      if (name === 'worldStates' && !procedure.usable) throw new Error(NOT_MIGRATED)
-      // A server finds the outbox by this request. It must find none if its saves would leave their effects out.
-      if (name === 'keyedEffects' && !chooseProcedure('save', stored)?.inputs.includes('_effects'))
-        throw new Error(NOT_MIGRATED)
-      // Likewise, a world must not go into pieces that its save would neither check nor clean up.
-      if (name === 'addPiece' && !chooseProcedure('save', stored)?.inputs.includes('_lastpiece'))
-        throw new Error(NOT_MIGRATED)
-      // Each edit begins with this request. Its save must keep the id.
-      if (name === 'editStatus' && !chooseProcedure('save', stored)?.inputs.includes('_receipts'))
-        throw new Error(NOT_MIGRATED)
+      const procedure = PROCEDURES.get(name)
+      if (procedure === undefined) throw new Error(`there is no operation "${name}"`)
       const values = name === 'sweep' ? {} : valuesOf(transactionOf(name), given as Given<Operation>)
       return callOf(procedure, { ...values, drawn: randomUUID() })
     })
@@ -218,8 +150,7 @@ class PostgresStore implements Backend {
       only !== undefined && calls.length === 1
         ? [await this.#call(only, requests[0]?.name === 'sweep' ? SWEEP_MS : ANSWER_MS)]
         : await this.#call(batchCallOf(BATCH_PROCEDURE, calls), ANSWER_MS)
-    const missing = this.#hasEditTriggers ? {} : { missingTriggers: [] }
-    return requests.map((request, at) => outcomeOf(request, { ...found[at], ...missing }))
+    return requests.map((request, at) => outcomeOf(request, found[at] ?? {}))
   }
 
   /** The loser of a deadlock runs again. */
@@ -241,6 +172,8 @@ function outcomeOf({ name, given }: Queued, found: Found): Outcome {
     return failure(error)
   }
 }
+
+class MigrationDelay extends Error {}
 
 class RequestError extends Error {
   /** PostgreSQL's code for the error, or '' if it has sent none. */

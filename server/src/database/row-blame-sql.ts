@@ -1,4 +1,4 @@
-/** The SQL of the blame of rows. Each is a row of `tickmesh_meta`, which earlier releases ignore. See store/row-blame.ts. */
+/** The SQL of the blame of rows. Each is a row of `tickmesh_meta`. See store/row-blame.ts. */
 import { LIFTED, MAX_BLAME_LENGTH, STRIKE_MS } from '../store/row-blame.ts'
 
 const NAME = `'blame of ' || :key`

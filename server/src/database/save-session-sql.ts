@@ -68,13 +68,13 @@ const RUNS = '(SELECT value FROM jsonb_array_elements_text(:runs))'
 export const ERASING = `'erasing'`
 const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = :key)'
 const AWAITS_EDIT = `COALESCE(abs(:now - saved.edit_ms) < ${EDIT_WAIT_MS}, false)`
-/** A world's home region is a row of `tickmesh_meta`, because earlier releases refuse to back up a column that they do not know. */
+/** A world's home region is a row of `tickmesh_meta`. */
 export const HOME = `'home of ' || :key`
 const IS_SILENT = `seen_ms <= :now - :silentMs AND seen_ms <= COALESCE(:clockMs, :now) - :silentMs
   AND (:silentMs = 0 OR NOT ${IS_AWAITED})`
 /** The clock has stepped back since the save session's last renewal. The margin is for a renewal that has overtaken this request. */
 const IS_AHEAD = 'seen_ms > :now + 1000'
-/** With a save session's id behind it, this is the id of its tombstone: an empty save session, which earlier releases only sweep. */
+/** With a save session's id behind it, this is the id of its tombstone: an empty save session. */
 const TOMBSTONE_OF = `'evicted ' ||`
 export const IS_TOMBSTONE = `id LIKE 'evicted %'`
 /** Taking a row changes its hold. Deleting a world only empties it. */
@@ -380,7 +380,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         ...(held.length > 0 && { othersHold: true }),
         ...(rows.length > 0 && { rows: typed<Wanted>(rows) }),
         ...(deliveries.length > 0 && { deliveries: typed<WaitingDeliveries>(deliveries) }),
-        ...(clock && { clockMs: Number(clock[0]?.ms) }),
+        clockMs: Number(clock?.[0]?.ms),
       }
     },
   },

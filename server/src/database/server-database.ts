@@ -15,7 +15,6 @@ import { MemoryStore } from '../store/memory-store.ts'
 import type { RetentionOptions } from '../store/retention-options.ts'
 import { inRegion } from '../store/row-key.ts'
 import type { Store } from '../store/store-api.ts'
-import { NOT_MIGRATED } from '../store/unknown-operation.ts'
 import { type Accounts, accountsFor } from './accounts.ts'
 import { operatorRequests } from './admin-requests.ts'
 import { databaseName, type PlaceOptions, serverDatabaseLocation } from './database-location.ts'
@@ -61,7 +60,7 @@ export async function openDatabase(
 ): Promise<ServerDatabase> {
   const { where, doubt } = serverDatabaseLocation(options)
   const store = await storeOf(where, options, (message) =>
-    parts.log({ level: 'warn', event: isUrl(where) ? 'database-not-migrated' : 'database-not-wiped', message }),
+    parts.log({ level: 'warn', event: 'database-not-wiped', message }),
   )
   const name = databaseName(where, options.supervisorFolder)
   parts.log({ level: 'info', event: 'database', message: `the game saves in ${name}.` })
@@ -107,12 +106,7 @@ export async function openDatabase(
         SERVER_CODE,
       )
     },
-    issuers() {
-      // This fails with tables that are not migrated. The server must not take its database for away then.
-      const apart = new Database(store, parts.timer, () => {})
-      const unlessUnmigrated = (error: unknown) => (apart.problem === NOT_MIGRATED ? undefined : Promise.reject(error))
-      return apart.request('issuers', null).catch(unlessUnmigrated)
-    },
+    issuers: () => database.request('issuers', null),
     fileBytes: () => (isUrl(where) || where === 'memory' ? undefined : bytesOf(name) + bytesOf(`${name}-wal`)),
     async close() {
       visits?.close()
@@ -135,7 +129,7 @@ async function storeOf(
   const { cluster, shareDatabase, databaseConnections: connections } = options
   if (connections !== undefined && !(Number.isInteger(connections) && connections >= 2 && connections <= 100))
     throw new NetError('BAD_ARGUMENT', `databaseConnections is ${connections}.`, 'Use a whole number from 2 to 100.')
-  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true, connections }, warn)
+  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true, connections })
   if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
   if (cluster !== undefined) throw clusterNeedsPostgres(where)
   if (where === 'memory') return options.devMatches?.memory ?? new MemoryStore(Date.now, operatorsInMemory)

@@ -1,4 +1,4 @@
-/** The SQL of store/shard-record.ts. It uses two rows of `tickmesh_meta`, which earlier releases ignore. */
+/** The SQL of store/shard-record.ts. It uses two rows of `tickmesh_meta`. */
 import type { ShardRecordAnswer, ShardRecordOperations } from '../store/store-api.ts'
 import { type Transactions, typed } from './transaction.ts'
 

@@ -1,7 +1,7 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
-import { SQLITE_EDIT_TRIGGERS } from './edit-triggers.ts'
+import { DROP_RETIRED_IN_SQLITE } from './retired-objects.ts'
 import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
@@ -58,7 +58,7 @@ export class SqliteStore implements Store {
           sqlite.exec(translated(CREATE_OUTBOX))
         if (this.query(SQLITE_GUEST_TRIGGERS.find).length === 0) sqlite.exec(SQLITE_GUEST_TRIGGERS.create)
         sqlite.exec(SQLITE_GUEST_TRIGGERS.reopen)
-        sqlite.exec(SQLITE_EDIT_TRIGGERS)
+        sqlite.exec(DROP_RETIRED_IN_SQLITE)
       })
     } catch (error) {
       this.close()

@@ -9,16 +9,14 @@ import { PARAMETER, type Statements, type Value } from './transaction.ts'
 export interface Procedure {
   readonly name: string
   readonly create: string
+  /** In the order of the call. */
+  readonly inputs: readonly string[]
 }
 
 const TYPES = { text: 'text', number: 'double precision', list: 'jsonb' }
 
-const inputsOf = (parameters: Statements['parameters']) =>
-  Object.entries(parameters).map(([name, kind]) => `_${name} ${TYPES[kind]}`)
-const stepsText = (steps: Statements['steps']) => steps.map(stepText).join('\n').replace(PARAMETER, '_$1')
-
 export function procedureOf(operation: string, { parameters, isDurable, steps }: Statements): Procedure {
-  const inputs = ['_drawn text', ...inputsOf(parameters)]
+  const inputs = ['_drawn text', ...Object.entries(parameters).map(([name, kind]) => `_${name} ${TYPES[kind]}`)]
   // The best order of a join with a list changes as the table grows, so such plans are not kept.
   const plan = Object.values(parameters).includes('list') ? 'custom' : 'generic'
   // The first COMMIT begins a transaction whose level can be set. At stricter levels, the loser of a race gets an error.
@@ -37,28 +35,11 @@ export function procedureOf(operation: string, { parameters, isDurable, steps }:
       SET LOCAL plan_cache_mode = force_${plan}_plan;
       ${DISABLED_PLANS.map((setting) => `SET LOCAL ${setting} = off;`).join(' ')}
       <<steps>> BEGIN
-        ${stepsText(steps)}
+        ${steps.map(stepText).join('\n').replace(PARAMETER, '_$1')}
       END;
       COMMIT;
     END $body$`
-  return named(operation, definition)
-}
-
-/**
- * A statement that copies an earlier release's procedure under a new name, with more steps before its commit. `source` is
- * a query for that row of `pg_proc`. Nothing happens if it has their parameters already.
- */
-export function extendedCopyOf(
-  source: string,
-  { parameters, steps }: Pick<Statements, 'parameters' | 'steps'>,
-): string {
-  const end = `'END;[[:space:]]+COMMIT;[[:space:]]+END[[:space:]]*$'`
-  const names = Object.keys(parameters).map((name) => `_${name.toLowerCase()}`)
-  return `EXECUTE COALESCE((SELECT format('CREATE PROCEDURE %I(%s) LANGUAGE plpgsql AS %L',
-      left(proname, -8) || left(md5(proname), 8),
-      replace(pg_get_function_arguments(oid), 'INOUT answer', '${inputsOf(parameters).join(', ')}, INOUT answer'),
-      regexp_replace(prosrc, ${end}, '') || $steps$${stepsText(steps)} END; COMMIT; END$steps$)
-    FROM (${source}) AS source WHERE prosrc ~ ${end} AND NOT proargnames && '{${names}}'), '')`
+  return named(operation, ['drawn', ...Object.keys(parameters)], definition)
 }
 
 /**
@@ -74,6 +55,7 @@ export function batchOf(operations: readonly (readonly [string, Statements])[]):
   })
   return named(
     'batch',
+    ['calls'],
     `(_calls jsonb, INOUT answer jsonb) LANGUAGE plpgsql AS $body$
     DECLARE
       one jsonb;
@@ -89,18 +71,10 @@ export function batchOf(operations: readonly (readonly [string, Statements])[]):
   )
 }
 
-function named(operation: string, definition: string): Procedure {
-  // Shards of two releases may run side by side, each with its own procedures.
+function named(operation: string, inputs: readonly string[], definition: string): Procedure {
+  // With this name, the set-up sees whether a procedure is up to date, and never replaces one that is in use.
   const name = `tickmesh_${operation.toLowerCase()}_${createHash('sha256').update(definition).digest('hex').slice(0, 8)}`
-  return { name, create: `CREATE PROCEDURE ${name}${definition}` }
-}
-
-/** A procedure as the database has it, which may be that of an earlier release. */
-export interface StoredProcedure {
-  readonly name: string
-  readonly inputs: readonly string[]
-  /** Whether the user may call it, and may read and write all its tables. */
-  readonly usable: boolean
+  return { name, inputs, create: `CREATE PROCEDURE ${name}${definition}` }
 }
 
 export interface Call {
@@ -110,10 +84,9 @@ export interface Call {
 }
 
 /** The call returns a `Found` in the column `answer`. `given` needs `drawn`. */
-export function callOf({ name, inputs }: StoredProcedure, given: Readonly<Record<string, Value>>): Call {
-  const byInput = new Map(Object.entries(given).map(([key, value]) => [`_${key.toLowerCase()}`, value]))
+export function callOf({ name, inputs }: Procedure, given: Readonly<Record<string, Value>>): Call {
   const sql = `CALL ${name}(${inputs.map((_, at) => `$${at + 1}`).join(', ')}, '{}')`
-  return { name, sql, values: inputs.map((input) => byInput.get(input) ?? null) }
+  return { name, sql, values: inputs.map((input) => given[input] ?? null) }
 }
 
 /** Joins calls into one, which returns an array of their answers. `batchOf` has made the procedure. */

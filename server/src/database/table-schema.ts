@@ -50,12 +50,11 @@ export const MIGRATIONS: readonly string[] = [
 export const READ_ADDITIONS = `SELECT COALESCE(MAX(CAST(value AS integer)), 0) AS additions FROM tickmesh_meta WHERE name = 'additions'`
 
 /**
- * Changes that leave the format as it is, so earlier releases still use the database. Their SQL must survive each change: add
- * no column to a table whose INSERT names none, and expect rows that lack what was added. Never change an addition that
- * was released.
+ * Changes that leave the format as it is. In PostgreSQL, they wait for the end of a backup. Expect rows that lack what was
+ * added, and never change an addition that was released.
  */
 export const ADDITIONS: readonly string[] = [
-  // `source` is the key of the character that gave a score. The index `tickmesh_scores_top` stays for earlier releases.
+  // `source` is the key of the character that gave a score.
   `ALTER TABLE tickmesh_scores ADD COLUMN reached_ms double precision NOT NULL DEFAULT 0;
   ALTER TABLE tickmesh_scores ADD COLUMN source text COLLATE "C";
   CREATE INDEX tickmesh_scores_first ON tickmesh_scores (board, score DESC, reached_ms, account);
@@ -79,7 +78,7 @@ export const ADDITIONS: readonly string[] = [
     at_ms double precision NOT NULL,
     PRIMARY KEY (kind, hash)
   )`,
-  // Names stand in the rows of characters and scores, so every release erases them. `place` is a run's id, a space, and its room.
+  // Names stand in the rows of characters and scores, so they are erased with them. `place` is a run's id, a space, and its room.
   // A score and its `base` add up to the character's value.
   `ALTER TABLE tickmesh_saved ADD COLUMN player_name text;
   ALTER TABLE tickmesh_saved ADD COLUMN place text;

@@ -10,7 +10,7 @@ export type Row = Readonly<Record<string, unknown>>
 
 /** A statement that returns rows. */
 interface Read {
-  /** The key of the rows in the answer. Do not rename it: PostgreSQL may still run an earlier release's procedure. */
+  /** The key of the rows in the answer. */
   readonly as: string
   readonly sql: string
   /** Commits without the later steps, if the statement returns some rows, or none. */

@@ -10,7 +10,7 @@ import {
   type Save,
   type Store,
 } from './store-api.ts'
-import { isUnknownOperation } from './unknown-operation.ts'
+
 
 const ANSWER_MS = 3_000
 const PROBE_MS = 1_000
@@ -59,9 +59,7 @@ export class Database implements Store {
       cancel()
       const kind = name === 'save' ? `save ${(given as Save).run}` : name
       if (answer.ok) this.#worked(kind, name === 'openRun' || answer.result === 'saved')
-      // A store without pieces gets the whole world instead.
-      else if (!this.isClosed && !(name === 'addPiece' && isUnknownOperation(answer.problem)))
-        this.#failed(kind, answer.problem)
+      else if (!this.isClosed) this.#failed(kind, answer.problem)
       done(answer)
     }
     const giveUp = () => end({ ok: false, problem: `no answer came within ${ANSWER_MS} ms` })

@@ -4,14 +4,11 @@
  */
 import type { OwnedEffect } from './outbox-api.ts'
 
-/** The `game` of a delivery. Any game with the character may handle it, and releases up to 0.8.0 load none. */
+/** The `game` of a delivery. Any game with the character may handle it. */
 export const ANY_GAME = '*'
 /** The `name` of a delivery that is an operator's edit. No handler has it. */
 export const EDIT = ''
-/**
- * The outcome of an applied edit begins with this. If a shard of 0.8.0 takes over the room before the save, it parks that
- * edit like a refused one.
- */
+/** The outcome of an applied edit begins with this. A row that 0.8.0 has parked may have it, too. */
 export const APPLIED = '{"isApplied":true'
 /** A receipt stays for this many days after its delivery was added. */
 export const RECEIPT_DAYS = 365
@@ -51,8 +48,6 @@ export interface EditStatus {
   readonly outcome: string | null
   /** Whether a living save session holds the character. */
   readonly isHeld: boolean
-  /** Set for an `unknown` edit if the database lacks the triggers of edit-triggers.ts. It must not become a delivery. */
-  readonly cannotWait?: true
 }
 
 export interface DeliveryOperations {

@@ -115,8 +115,8 @@ export interface Claimed {
   readonly parked: readonly Pick<OutboxEffect, 'id' | 'room' | 'name'>[]
   /** When the next effect of these games is due, or its lease expires. 0 if one is overdue; null if none is pending. */
   readonly nextInMs: number | null
-  /** The database's clock. The stored procedures of releases up to 0.8.0 do not return it. */
-  readonly nowMs?: number | undefined
+  /** The database's clock. */
+  readonly nowMs: number
 }
 
 export interface Settlement extends Pick<Claim, 'claimer' | 'leaseMs'> {

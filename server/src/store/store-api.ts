@@ -159,8 +159,8 @@ export interface Renewed {
   readonly rows?: readonly Wanted[]
   /** Only if there are any. */
   readonly deliveries?: readonly WaitingDeliveries[]
-  /** The database's clock. The procedures of earlier releases leave it out. */
-  readonly clockMs?: number
+  /** The database's clock. */
+  readonly clockMs: number
 }
 
 export interface SaveSessionOperations {

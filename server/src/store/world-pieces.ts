@@ -2,12 +2,11 @@
  * How a store keeps a large world. Its text is in a *chain* of numbered pieces, which never change, and its row only names
  * the chain and a count. So pieces can be written ahead of a save, which is then as small and as atomic as the others.
  *
- * Each owner of a room draws its own chain, so a late request harms no newer world. Pieces are rows of `tickmesh_meta`,
- * because a backup by 0.8.0 would leave out or refuse a new table.
+ * Each owner of a room draws its own chain, so a late request harms no newer world. Pieces are rows of `tickmesh_meta`.
  */
 import type { Written } from './store-api.ts'
 
-/** The version of a row that names pieces. Releases that know no pieces refuse it as a later format. */
+/** The version of a row that names pieces. */
 export const IN_PIECES = 3
 /** The most letters in one request or answer. They arrive in time at 1 Mbit/s. */
 export const PIECE_LETTERS = 262_144

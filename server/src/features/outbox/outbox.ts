@@ -499,7 +499,7 @@ export class Outbox implements EffectOutbox {
     if (only?.length === 0) return
     const sentWallMs = server.dispatcher.clock.wallMs()
     this.#ask('claimEffects', claim, (claimed) => {
-      if (claimed.nowMs !== undefined) this.#clock.compare(claimed.nowMs, sentWallMs, server.dispatcher.clock.wallMs())
+      this.#clock.compare(claimed.nowMs, sentWallMs, server.dispatcher.clock.wallMs())
       this.#comparedMs = this.#nowMs
       if (this.#dueMs.claim === sentMs + RETRY_MS) this.#dueMs.claim = this.#nowMs + nextClaimInMs(claimed)
       if (claimed.nextInMs === null) for (const id of own) this.#own.delete(id)

@@ -2,7 +2,6 @@
 import type { Log } from '../../log/log-line.ts'
 import { isAbsent, recordOf, type ShardReport, shardsIn, withReport } from '../../store/shard-record.ts'
 import type { ShardRecordAnswer, Store } from '../../store/store-api.ts'
-import { isUnknownOperation } from '../../store/unknown-operation.ts'
 
 interface AbsentShardsHost {
   readonly database: Store
@@ -66,9 +65,7 @@ export class AbsentShards {
 
   #swap(report: ShardReport, swap: { before: string | null; record: string; untilMs: number }): void {
     this.#host.database.ask('swapShards', swap, (answer) => {
-      if (!answer.ok && !isUnknownOperation(answer.problem)) return this.#end(RETRY_MS)
-      // The procedures of an earlier release would ignore the list.
-      if (!answer.ok) return this.#recorded(report, NEVER)
+      if (!answer.ok) return this.#end(RETRY_MS)
       const wanted = recordOf(withReport(answer.result, report))
       if (wanted.record === answer.result.record) this.#recorded(report, this.#logAbsent(answer.result))
       else if (this.#host.mayAct()) this.#swap(report, { before: answer.result.record, ...wanted })

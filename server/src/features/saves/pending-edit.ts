@@ -66,7 +66,7 @@ export function settleEdit(
   before: string | undefined,
   apply: () => readonly CharacterChange[],
 ): Omit<FailedAnswer, 'id'> {
-  // An operator has retried an edit that 0.8.0 has parked.
+  // A stored row may be parked although it was applied. An operator's retry must not apply it again.
   if (before?.startsWith(APPLIED) === true) return { answer: before }
   try {
     const answer = `${APPLIED},"differences":${JSON.stringify(apply())}}`

@@ -18,8 +18,7 @@ export class DatabaseClock {
   readonly #offsets: number[] = []
   #second = Number.NaN
 
-  read(nowMs: number, clockMs: number | undefined): void {
-    if (clockMs === undefined) return
+  read(nowMs: number, clockMs: number): void {
     const second = Math.floor(nowMs / RENEW_MS)
     const sameSecond = second === this.#second ? this.#offsets.splice(-1) : []
     this.#second = second

@@ -8,7 +8,6 @@
 import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
 import { isWorldKey } from '../../store/row-key.ts'
 import type { Answer, Content, Eviction, RowChange, Save, Store } from '../../store/store-api.ts'
-import { isUnknownOperation } from '../../store/unknown-operation.ts'
 import { PIECE_LETTERS, piecesOf, rowOf } from '../../store/world-pieces.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
 import type { SaveSessionHost } from './save-session-api.ts'
@@ -120,13 +119,9 @@ export class SaveSender {
     const at = chain.count - chain.unsent.length
     database.ask('addPiece', { key, hold, chain: chain.chain, at, text }, (answer) => {
       if (this.#attempt !== attempt) return
-      if (answer.ok) {
-        chain.unsent.shift()
-        return this.#sendNextPiece(attempt, chain)
-      }
-      if (!isUnknownOperation(answer.problem)) return this.#end(attempt, undefined)
-      this.#written = undefined
-      this.#run(attempt, this.#textOf(attempt.world), (data) => this.#save(attempt, database, { version: WHOLE, data }))
+      if (!answer.ok) return this.#end(attempt, undefined)
+      chain.unsent.shift()
+      this.#sendNextPiece(attempt, chain)
     })
   }
 
