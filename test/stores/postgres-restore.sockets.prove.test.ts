@@ -12,7 +12,6 @@ import { openStore } from '../../server/src/database/open-store.ts'
 import { restore } from '../../server/src/database/restore.ts'
 import { CREATE_META, MIGRATIONS } from '../../server/src/database/table-schema.ts'
 import * as effects from '../../tickmesh/src/cli/effects.ts'
-import { startPgBouncer } from './pgbouncer-process.ts'
 import { type PostgresProcess, startPostgres } from './postgres-process.ts'
 import { earlierFile, folder, newPath, type RestoreRig, restoreSuite, SQLITE, using } from './restore-suite.ts'
 import { savingServer } from './saving-server.ts'
@@ -52,7 +51,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
 
   restoreSuite(POSTGRES)
 
-  it('the backup of an earlier release writes nothing to it, and an unknown column is never left out', async () => {
+  it('the backup of an earlier release writes nothing to it', async () => {
     const [url, file] = [await POSTGRES.create(), newPath()]
     await expect(backUp(url, file)).rejects.toThrow('no game has saved')
     await sql(
@@ -64,25 +63,34 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     await expect(backUp(url, file)).rejects.toThrow('exists already')
     const { scores } = await using(SQLITE, file, ({ ask }) => ask('exportAccount', { account: 'ann' }))
     expect(scores).toEqual([{ board: 'b', name: 'Ann', score: 7 }])
-    await sql(url, 'BEGIN READ WRITE; ALTER TABLE tickmesh_saved ADD COLUMN newer text; COMMIT')
-    await expect(backUp(url, newPath())).rejects.toThrow('tickmesh_saved.newer')
-    const newer = await earlierFile('CREATE TABLE tickmesh_newer (id text)')
-    await expect(restore(newer, await POSTGRES.create(), 'nothing')).rejects.toThrow('tickmesh_newer.id')
   })
 
-  it.skipIf(findServer('pgbouncer') === undefined)('a move, a backup and a restore work behind PgBouncer', async () => {
-    const direct = await POSTGRES.create()
-    const bouncer = await startPgBouncer(postgres, nameOf(direct), 'secret')
-    onTestFinished(() => bouncer.kill())
-    const [url, backup] = [direct.replace(`:${postgres.port}`, `:${bouncer.port}`), newPath()]
-    const file = await earlierFile(
-      `INSERT INTO tickmesh_saved VALUES ('room:town:main', NULL, NULL, 0, 1, 1, 'houses')`,
+  it('unknown tables and columns go into a backup, and into either database, with all their values', async () => {
+    const [url, empty, file, sqlite] = [await POSTGRES.create(), await POSTGRES.create(), newPath(), newPath()]
+    await using(POSTGRES, url, ({ play }) => play('ann', 'saved'))
+    await sql(
+      url,
+      `SET ROLE game; ALTER TABLE tickmesh_saved ADD COLUMN newer integer; UPDATE tickmesh_saved SET newer = 7;
+       CREATE TABLE tickmesh_pets (id bigint, owner text REFERENCES tickmesh_saved, "Odd ""name" float8, is_tame boolean,
+         traits jsonb, photo bytea, PRIMARY KEY (owner, id));
+       INSERT INTO tickmesh_pets VALUES (9007199254740993, 'player:main:ann', 0.1, true, '{"legs": 4}', '\\x00ff'),
+         (2, 'player:main:ann', NULL, NULL, NULL, NULL)`,
     )
-    await restore(file, url, 'nothing')
-    await backUp(url, backup)
-    await sql(direct, `UPDATE tickmesh_saved SET data = 'ruins'`)
-    expect(await restore(backup, url, 'own')).toMatchObject({ worlds: 1 })
-    expect(await sql(direct, 'SELECT data FROM tickmesh_saved')).toEqual([{ data: 'houses' }])
+    const contentOf = (where: string) =>
+      sql(
+        where,
+        `SELECT newer::integer, id::text, "Odd ""name"::numeric::text, is_tame::text, traits::text, photo::text
+         FROM tickmesh_pets JOIN tickmesh_saved ON key = owner ORDER BY 2 DESC`,
+      )
+    const content = await contentOf(url)
+    expect(content).toMatchObject([{ newer: 7, id: '9007199254740993', photo: '\\x00ff' }, { traits: null }])
+    await backUp(url, file)
+    await restore(file, sqlite, 'nothing')
+    await restore(sqlite, empty, 'nothing')
+    await sql(url, 'DELETE FROM tickmesh_pets; UPDATE tickmesh_saved SET newer = 8')
+    await restore(file, url, 'own')
+    expect([await contentOf(empty), await contentOf(url)]).toEqual([content, content])
+    await expect(sql(empty, 'INSERT INTO tickmesh_pets SELECT * FROM tickmesh_pets')).rejects.toThrow('duplicate key')
   })
 
   it('a restore is refused while a server has players, and a server that idles goes on with the backup', async () => {

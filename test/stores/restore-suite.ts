@@ -144,6 +144,36 @@ export function restoreSuite(rig: RestoreRig): void {
     })
   })
 
+  it('replaces unknown tables and columns by those of the backup, and keeps them for an undo', async () => {
+    const { where, backup } = await backedUp()
+    await on(where, ({ ban }) => ban('later', null))
+    const newer = newPath()
+    await rig.backUp(where, newer)
+    await runAlone(
+      newer,
+      `CREATE TABLE tickmesh_pets (id integer PRIMARY KEY, weight real, photo blob, note); ALTER TABLE tickmesh_bans ADD COLUMN judge text;
+       INSERT INTO tickmesh_pets VALUES (9007199254740993, 0.1, x'00ff', 'tame'); UPDATE tickmesh_bans SET judge = 'eva'`,
+    )
+    async function unknownData() {
+      const copy = newPath()
+      await rig.backUp(where, copy)
+      const file = await SqliteBackupFile.open(copy)
+      const hasPets = file.tables.some(({ name }) => name === 'tickmesh_pets')
+      const rows = hasPets
+        ? file.store.query('SELECT CAST(id AS text) AS id, weight, note, judge FROM tickmesh_pets, tickmesh_bans')
+        : []
+      file.close()
+      return rows
+    }
+    const rows = [{ id: '9007199254740993', weight: 0.1, note: 'tame', judge: 'eva' }]
+    await restore(newer, where, 'own')
+    expect(await unknownData()).toEqual(rows)
+    const { before } = await restore(backup, where, 'own')
+    expect([await unknownData(), await on(where, ({ banned }) => banned())]).toEqual([[], ['later']])
+    await restore(before?.kept ?? '', where, 'own')
+    expect(await unknownData()).toEqual(rows)
+  })
+
   it('a database that has begun anew lifts no ban of the backup', async () => {
     const { backup } = await backedUp(({ ban }) => ban('cheat', null))
     const where = await rig.create()

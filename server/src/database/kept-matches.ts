@@ -42,10 +42,11 @@ export function fitMatches({ store }: SqliteBackupFile, present: string): LostMa
 }
 
 /** The rooms that a stopped server has left in the present database stay, as do the journals on a disk. */
-export function keepPresentHandovers({ store }: SqliteBackupFile, present: string): void {
+export function keepPresentHandovers(backup: SqliteBackupFile, present: string): void {
+  const { store } = backup
   store.query('ATTACH ? AS present', [present])
   try {
-    store.query(`INSERT INTO main.tickmesh_meta SELECT * FROM present.tickmesh_meta WHERE ${IS_HANDOVER}`)
+    store.query(`INSERT ${backup.fromPresent('tickmesh_meta')} WHERE ${IS_HANDOVER}`)
   } finally {
     store.query('DETACH present')
   }

@@ -7,8 +7,8 @@
 import { closeToPublic } from '../store-client/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
 import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
-import { dropRetiredInPostgres } from './retired-objects.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
+import { dropRetiredInPostgres } from './retired-objects.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import { batchOf, type Procedure, procedureOf } from './stored-procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
@@ -60,6 +60,8 @@ function addition(sql: string, at: number): string {
 
 const procedure = ({ name, create }: Procedure) => `IF to_regproc('${name}') IS NULL THEN ${create}; END IF;`
 
+export const CLOSE_TO_PUBLIC = ['tickmesh_', 'tickmesh2_'].map(closeToPublic)
+
 /** Shards may start at once, so they take turns by a lock. Its number is "tick" in ASCII. */
 export const SET_UP = [
   'SET TRANSACTION ISOLATION LEVEL READ COMMITTED',
@@ -78,7 +80,6 @@ export const SET_UP = [
     ${[...PROCEDURES.values()].map(procedure).join('\n')}
     ${dropRetiredInPostgres(STOP_SAVES)}
   END $all$`,
-  closeToPublic('tickmesh_'),
-  closeToPublic(OUTBOX),
+  ...CLOSE_TO_PUBLIC,
   `SELECT (${READ_FORMAT}), NOT ${IS_COMPLETE} AS "waitsForBackup"`,
 ]

@@ -40,10 +40,11 @@ export function reapplyBansAndErasures(backup: SqliteBackupFile, present: string
     },
     // With this record, the restore of another backup repeats the decisions, too.
     () =>
-      store.query(`INSERT INTO main.tickmesh_decisions SELECT * FROM present.tickmesh_decisions WHERE true
-                   ON CONFLICT DO UPDATE SET at_ms = MAX(at_ms, excluded.at_ms)`),
+      store.query(
+        `INSERT ${backup.fromPresent('tickmesh_decisions')} WHERE true ON CONFLICT DO UPDATE SET at_ms = MAX(at_ms, excluded.at_ms)`,
+      ),
     // A restore does not take back that operators have acted.
-    () => store.query('REPLACE INTO main.tickmesh_record SELECT * FROM present.tickmesh_record'),
+    () => store.query(`REPLACE ${backup.fromPresent('tickmesh_record')}`),
   ]
   store.query('ATTACH ? AS present', [present])
   for (const step of steps)
@@ -90,11 +91,12 @@ function ban(backup: SqliteBackupFile, isComplete: boolean): number {
   const [ofPresent, ofBackup] = [newer(backup, 'ban', 'present', 'main'), newer(backup, 'ban', 'main', 'present')]
   const subjectsOf = (sql: string) =>
     store.query(sql).flatMap(({ subject }) => (ofBackup.has(hashOf(String(subject))) ? [] : String(subject)))
-  const made = subjectsOf('SELECT * FROM present.tickmesh_bans EXCEPT SELECT * FROM main.tickmesh_bans')
+  const bansIn = (database: string) => `SELECT subject, until_ms, reason FROM ${database}.tickmesh_bans`
+  const made = subjectsOf(`${bansIn('present')} EXCEPT ${bansIn('main')}`)
   const gone = subjectsOf('SELECT subject FROM main.tickmesh_bans EXCEPT SELECT subject FROM present.tickmesh_bans')
   const lifted = gone.filter((subject) => isComplete || ofPresent.has(hashOf(subject)))
   const listed = 'WHERE subject IN (SELECT value FROM json_each(?))'
-  store.query(`REPLACE INTO main.tickmesh_bans SELECT * FROM present.tickmesh_bans ${listed}`, [JSON.stringify(made)])
+  store.query(`REPLACE ${backup.fromPresent('tickmesh_bans')} ${listed}`, [JSON.stringify(made)])
   store.query(`DELETE FROM main.tickmesh_bans ${listed}`, [JSON.stringify(lifted)])
   return made.length + lifted.length
 }

@@ -13,25 +13,24 @@ import {
 } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import type { DatabaseSync } from 'node:sqlite'
-import { columnsOf, type Table, type Tables } from './copy-tables.ts'
-import { OUTBOX } from './outbox-table.ts'
+import type { DatabaseSync, SQLOutputValue } from 'node:sqlite'
+import { columnsOf, type DescribedTable, quoted, type Table, type Tables } from './copy-tables.ts'
 import { loadSqlite } from './sqlite-driver.ts'
 import { SqliteStore } from './sqlite-store.ts'
 import type { Row, Value } from './transaction.ts'
 
 const BATCH_ROWS = 2_000
 const BATCH_CHARACTERS = 2_000_000
-const READ_COLUMNS = `SELECT tables.name AS name, json_group_array(columns.name) AS columns
+const READ_TABLES = `SELECT json_object('name', tables.name, 'columns', json_group_array(columns.name),
+    'types', json_group_object(columns.name, columns.type),
+    'key', json_group_array(columns.name ORDER BY pk) FILTER (WHERE pk > 0)) AS description
   FROM sqlite_master AS tables, pragma_table_info(tables.name) AS columns
-  WHERE tables.type = 'table' AND (tables.name GLOB 'tickmesh_*' OR tables.name = '${OUTBOX}')
+  WHERE tables.type = 'table' AND (tables.name GLOB 'tickmesh_*' OR tables.name GLOB 'tickmesh2_*')
   GROUP BY tables.rowid ORDER BY tables.rowid`
 
 export class SqliteBackupFile implements Tables {
   readonly path: string
   readonly store: SqliteStore
-  /** In the order of their creation, which the foreign keys allow. */
-  readonly tables: readonly Table[]
   readonly #sqlite: DatabaseSync
   #isOpen = true
 
@@ -39,9 +38,11 @@ export class SqliteBackupFile implements Tables {
     this.path = path
     this.#sqlite = sqlite
     this.store = new SqliteStore(sqlite, { nowMs: Date.now, drawId: randomUUID })
-    this.tables = this.store
-      .query(READ_COLUMNS)
-      .map(({ name, columns }) => ({ name: String(name), columns: JSON.parse(String(columns)) }))
+  }
+
+  /** In the order of their creation, which the foreign keys allow. */
+  get tables(): DescribedTable[] {
+    return this.store.query(READ_TABLES).map(({ description }) => JSON.parse(String(description)))
   }
 
   static async create(path: string): Promise<SqliteBackupFile> {
@@ -60,22 +61,27 @@ export class SqliteBackupFile implements Tables {
     const verdict = String(this.store.query('PRAGMA integrity_check(1)')[0]?.integrity_check)
     if (verdict !== 'ok') throw new Error(verdict.replaceAll('\n', ' '))
     const blank = await SqliteBackupFile.create(':memory:')
+    const known = blank.tables
     blank.close()
-    for (const { name, columns } of blank.tables) this.#sqlite.exec(`SELECT ${columns} FROM ${name} LIMIT 0`)
+    for (const { name, columns } of known) this.#sqlite.exec(`SELECT ${columns} FROM ${name} LIMIT 0`)
   }
 
   /** Reads row by row, because a single row may have megabytes. Rows may be deleted meanwhile. */
   *batches(table: Table): Generator<readonly Row[]> {
-    const sql = `SELECT rowid AS rowid, ${columnsOf(table)} FROM main."${table.name}" WHERE rowid > ? ORDER BY rowid LIMIT 1`
+    const sql = `SELECT rowid AS rowid, ${columnsOf(table)} FROM main.${quoted(table.name)} WHERE rowid > ? ORDER BY rowid LIMIT 1`
     const statement = this.#sqlite.prepare(sql)
-    const after = (rowid: number) => statement.get(rowid) as Row | undefined
-    let row = after(Number.MIN_SAFE_INTEGER)
+    statement.setReadBigInts(true)
+    const after = (rowid: bigint): Row | undefined => {
+      const row = statement.get(rowid)
+      return row && Object.fromEntries(Object.entries(row).map(([column, value]) => [column, portableValue(value)]))
+    }
+    let row = after(-(2n ** 63n))
     while (row !== undefined) {
       const rows: Row[] = []
       for (let size = 0; row !== undefined && size < BATCH_CHARACTERS && rows.length < BATCH_ROWS;) {
         rows.push(row)
         size += Object.values(row).join().length
-        row = after(Number(row.rowid))
+        row = after(BigInt(String(row.rowid)))
       }
       yield rows
     }
@@ -84,17 +90,32 @@ export class SqliteBackupFile implements Tables {
   insert(table: Table, rows: readonly Row[]): void {
     const { name, columns } = table
     const statement = this.#sqlite.prepare(
-      `INSERT INTO "${name}" (${columnsOf(table)}) VALUES (${columns.map(() => '?')})`,
+      `INSERT INTO ${quoted(name)} (${columnsOf(table)}) VALUES (${columns.map(() => '?')})`,
     )
     this.#sqlite.exec('BEGIN')
     for (const row of rows) statement.run(...columns.map((column) => row[column] as Value))
     this.#sqlite.exec('COMMIT')
   }
 
+  /** Follows `INSERT` or `REPLACE`, to copy a table's rows from the attached database `present`. Either may have more columns. */
+  fromPresent(table: string): string {
+    const namesIn = (database: string) => `SELECT name FROM pragma_table_info(?1, '${database}')`
+    const shared = this.store.query(`${namesIn('main')} INTERSECT ${namesIn('present')}`, [table])
+    const columns = columnsOf({ columns: shared.map(({ name }) => String(name)) })
+    return `INTO main.${table} (${columns}) SELECT ${columns} FROM present.${table}`
+  }
+
   close(): void {
     if (this.#isOpen) this.store.close()
     this.#isOpen = false
   }
+}
+
+/** What JSON cannot hold becomes the text that PostgreSQL has for it. */
+function portableValue(value: SQLOutputValue): Value {
+  if (value instanceof Uint8Array) return `\\x${Buffer.from(value).toString('hex')}`
+  if (typeof value !== 'bigint') return value
+  return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
 }
 
 async function openFile(path: string): Promise<DatabaseSync> {
