@@ -56,6 +56,10 @@ export async function runDump(postgres: PostgresProcess, name: string, dump: Buf
   await postgres.sql(script, name)
 }
 
+export type LoadDump = ReturnType<typeof postgresForDumps>
+/** Whether a test file opens this archive of a release. */
+export type IsChosen = (release: string, archive: string) => boolean
+
 /** Returns a function that loads a dump into a new database, and returns its URL. Its first call starts PostgreSQL. */
 export function postgresForDumps() {
   let started: Promise<PostgresProcess> | undefined

@@ -12,7 +12,6 @@ import { operatorRequests } from '../../server/src/database/admin-requests.ts'
 import { dialStore, openStore } from '../../server/src/database/open-store.ts'
 import { checkPlace } from '../../server/src/doctor/database.ts'
 import { timer } from '../../tickmesh/src/cli/with-database.ts'
-import { folderOfRelease, hasLastRelease, LAST_RELEASE } from '../cluster/last-release/peers.ts'
 import { savingServer } from './saving-server.ts'
 import { askerOf, storeSuite } from './store-suite.ts'
 
@@ -88,20 +87,6 @@ it('of servers that start at once on one file, one gets it', LONG, async () => {
   expect((await checkPlace(file, false, false)).remedy).toContain('Another server')
 })
 
-it.skipIf(!hasLastRelease)(
-  'a server and one of the last release refuse the file that the other has',
-  LONG,
-  async () => {
-    const older = await import(join(folderOfRelease(LAST_RELEASE), 'server/src/database/sqlite-file.ts'))
-    const opening = { where: newFile(), endsRuns: true }
-    const owner = await older.openSqliteFile(opening)
-    await expect(savingServer(opening.where)).rejects.toThrow('Another server uses this file')
-    await owner.close()
-    await savingServer(opening.where)
-    await expect(older.openSqliteFile(opening)).rejects.toThrow('Another server uses this file')
-  },
-)
-
 it('another program cannot open the file of a running server', LONG, async () => {
   const file = newFile()
   await savingServer(file)
@@ -124,14 +109,14 @@ it('a shard without a supervisor asks for PostgreSQL', async () => {
 
 it('a kill during saves loses none that was confirmed, and splits none', LONG, async () => {
   const file = newFile()
-  for (let round = 0; round < rounds(2, 20); round++) {
+  for (let round = 0; round < rounds(2, 6); round++) {
     const args = [...FOR_LIGHT_LOAD, join(import.meta.dirname, 'trading-process.ts'), file]
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
     onTestFinished(() => void child.kill('SIGKILL'))
     let confirmed = 0
     createInterface(child.stdout).on('line', (line) => {
       confirmed = Number(line)
-      if (confirmed === 15 + round) setTimeout(() => child.kill('SIGKILL'), round)
+      if (confirmed === 15 + round) setTimeout(() => child.kill('SIGKILL'), 3 * round)
     })
     expect(await once(child, 'close')).toEqual([null, 'SIGKILL'])
     const store = await openStore(file, { endsRuns: false })

@@ -194,8 +194,13 @@ async function change(
   options: EditOptions,
 ): Promise<EditResult> {
   const { database, timer } = parts
-  const { id, kind, row, note, preview, isInHistory } = await begin(parts, 'change', account, options, (kind, { now, states }) =>
-    kind.change(now, changes, (options.strict ?? true) ? states.slice(-EXAMPLE_SAVES) : undefined),
+  const { id, kind, row, note, preview, isInHistory } = await begin(
+    parts,
+    'change',
+    account,
+    options,
+    (kind, { now, states }) =>
+      kind.change(now, changes, (options.strict ?? true) ? states.slice(-EXAMPLE_SAVES) : undefined),
   )
   const expected = preview?.differences ?? []
   if (options.dryRun === true) return { differences: expected, isRepeated: preview === undefined }

@@ -123,8 +123,7 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
     result({ rows = [], holders = [] }, { id }) {
       const [row, isHeld] = [rows.find((one) => one.id === id), holders.length > 0]
       if (row === undefined && rows.length > 0) return { state: 'applied', outcome: null, isHeld }
-      if (row === undefined)
-        return { state: 'unknown', outcome: null, isHeld }
+      if (row === undefined) return { state: 'unknown', outcome: null, isHeld }
       if (row.state === 'answered') return { state: 'pending', outcome: null, isHeld }
       const outcome = row.outcome === null ? null : String(row.outcome)
       return { state: row.refused === 1 ? 'refused' : 'applied', outcome, isHeld }

@@ -1,9 +1,9 @@
 /** Runs the operations on SQLite, synchronously. A server has this in a thread of its own. */
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
-import { DROP_RETIRED_IN_SQLITE } from './retired-objects.ts'
 import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
 import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
+import { DROP_RETIRED_IN_SQLITE } from './retired-objects.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 import { failure } from './thread-messages.ts'

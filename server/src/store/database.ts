@@ -11,7 +11,6 @@ import {
   type Store,
 } from './store-api.ts'
 
-
 const ANSWER_MS = 3_000
 const PROBE_MS = 1_000
 /** Rooms and readers repeat a failed request within this time. After it, nothing waits for that request any more. */

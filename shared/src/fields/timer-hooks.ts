@@ -30,10 +30,9 @@ export interface EntityTimers {
   /** True if one of the row's timers runs out in the world's tick. */
   endsNow(ints: Int32Array, row: number): boolean
   /**
-   * Pauses the timers of entities that are asleep, and resumes the others. `tick` is the last one that has run. Returns
-   * true if it has also taken the tick out of an aged mark.
+   * Pauses the timers of entities that are asleep, and resumes the others. `tick` is the last one that has run.
    */
-  beginTick(ints: Int32Array, tick: number): boolean
+  beginTick(ints: Int32Array, tick: number): void
   /**
    * Gives row `to` of `out` the time left at the moment `fraction`/256 of the way from world `a` to world `b`. Either can
    * be the newer one. `rowB` is -1 if `b` lacks the entity.

@@ -1,6 +1,5 @@
 /** Notices when the world of a persistent room changes, and packs it for the saves of its save session. */
 
-import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { CloseReason } from '@tickmesh/shared'
 import {
   type ConversionOutcome,
@@ -12,7 +11,8 @@ import {
   ticksUntilTimerEnds,
 } from '@tickmesh/shared/internal'
 import { functionsOf, type UntypedRules } from '../../room/api/check-rules.ts'
-import { headOf, type StandbyHead, packHead } from '../../room/backup/keyframe-header.ts'
+import { headOf, packHead, type StandbyHead } from '../../room/backup/keyframe-header.ts'
+import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { HeldOutput } from '../../room/connection/held-output.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'

@@ -1,9 +1,10 @@
 /** Makes a match's last save from its copy, without the rules. The rows stay in the version of the game that has played it. */
-import { packNotes } from '../../room/backup/state-change-codec.ts'
+
 import { KeyframeEncoder, messageOf, runToCompletion } from '@tickmesh/shared/internal'
-import { type StandbyHead, packHead } from '../../room/backup/keyframe-header.ts'
+import { packHead, type StandbyHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
+import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { MovingRoom, NextVersion } from '../../room/backup/upgrade-room.ts'
 import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'

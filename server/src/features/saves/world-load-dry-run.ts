@@ -1,9 +1,10 @@
 /** Says what a version of the game would do with a saved world, and writes nothing. */
-import { packNotes } from '../../room/backup/state-change-codec.ts'
+
 import { NetError } from '@tickmesh/shared'
 import { type ConversionOutcome, KeyframeEncoder, packedLevelOf, runToCompletion } from '@tickmesh/shared/internal'
 import { forOtherVersions, packHead } from '../../room/backup/keyframe-header.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
+import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { NextVersion } from '../../room/backup/upgrade-room.ts'
 import { worldNotesOf } from '../../room/backup/upgrade-timers-and-effects.ts'
 import type { Content } from '../../store/store-api.ts'
@@ -33,7 +34,10 @@ export function dryRunWorld(next: NextVersion, saved: Content, wallMs?: number):
 }
 
 function contentOf(next: NextVersion, { head, match, stateTables, tick }: RoomReplica): Content {
-  const packed = { about: packHead({ ...head, ...forOtherVersions(next.game, next.rules) }), session: packNotes(worldNotesOf(stateTables)) }
+  const packed = {
+    about: packHead({ ...head, ...forOtherVersions(next.game, next.rules) }),
+    session: packNotes(worldNotesOf(stateTables)),
+  }
   const journal = runToCompletion(new KeyframeEncoder(match.sim).capture(match.book.attributes))
   const level = packedLevelOf(match.sim.world)?.bytes
   const world = { tick, ...packed, journal, ...(level && { level }) }

@@ -4,12 +4,7 @@
  *
  * These are not the notes of the room's parts, such as who is away: see state/replicated-state-api.ts.
  */
-import {
-  clearSlots,
-  diffAttributes,
-  type JournalNote,
-  type PlainObject,
-} from '@tickmesh/shared/internal'
+import { clearSlots, diffAttributes, type JournalNote, type PlainObject } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
 import type { RoomTickClock } from '../match/room-tick-clock.ts'
 import type { ServerPlayer } from '../players/player.ts'

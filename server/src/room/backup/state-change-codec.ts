@@ -2,8 +2,8 @@
 
 import { ByteReader, ByteWriter, decodeControl, encodeControl, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
 import type { StateNote } from '../state/replicated-state-api.ts'
-import { STATE_OF_KIND } from './replicated-state-list.ts'
 import { meaningOf } from './former-seat-notes.ts'
+import { STATE_OF_KIND } from './replicated-state-list.ts'
 
 /** Size limits of one note. They are large because a `said` note contains a whole message. */
 const NOTE_LIMITS = { ...SERVER_CONTROL_LIMITS, maxBytes: 327_680, maxStringBytes: 270_336 }

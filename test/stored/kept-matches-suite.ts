@@ -4,7 +4,7 @@ import { join } from 'tickmesh/client'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { mineOf } from './games/mine.ts'
 import { asGuest, SET_UPS, startMine } from './mine-server.ts'
-import { postgresForDumps, releasesSince, restoreTab, unpackStored } from './stored-files.ts'
+import { type IsChosen, type LoadDump, releasesSince, restoreTab, unpackStored } from './stored-files.ts'
 
 const PATIENCE = { timeout: 30_000 }
 
@@ -37,15 +37,18 @@ async function expectResumed(folder: string, flags: readonly string[], hasEndedM
   expect(server.payouts()).toEqual(payouts)
 }
 
-const loadDump = postgresForDumps()
-
-for (const release of releasesSince('0.5.0'))
-  describe(`matches that ${release} has kept resume whole, with the same effect ids`, () => {
-    it.for(SET_UPS)('$name, on $database', async ({ name, database, flags }, { skip }) => {
-      const folder = unpackStored(release, `kept-${name}`)
-      const url = database === 'PostgreSQL' && (await loadDump(readFileSync(`${folder}/dump.sql`), skip))
-      // Before 0.7.0, a handover leaves ended matches to the old server.
-      const hasEndedMatch = name !== 'handover' || !['0.5.0', '0.6.0'].includes(release)
-      await expectResumed(folder, url ? [...flags, `--database=${url}`] : flags, hasEndedMatch)
-    })
+export function keptMatchesSuite(isChosen: IsChosen, loadDump: LoadDump): void {
+  const rows = releasesSince('0.5.0').flatMap((release) => SET_UPS.map((setUp) => ({ release, ...setUp })))
+  describe('kept matches resume whole, with the same effect ids', () => {
+    it.for(rows.filter(({ release, name }) => isChosen(release, `kept-${name}`)))(
+      '$name of $release, on $database',
+      async ({ release, name, database, flags }, { skip }) => {
+        const folder = unpackStored(release, `kept-${name}`)
+        const url = database === 'PostgreSQL' && (await loadDump(readFileSync(`${folder}/dump.sql`), skip))
+        // Before 0.7.0, a handover leaves ended matches to the old server.
+        const hasEndedMatch = name !== 'handover' || !['0.5.0', '0.6.0'].includes(release)
+        await expectResumed(folder, url ? [...flags, `--database=${url}`] : flags, hasEndedMatch)
+      },
+    )
   })
+}

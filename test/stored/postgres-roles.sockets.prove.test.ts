@@ -1,0 +1,162 @@
+/** Stored databases meet a host's public roles, a second user, and a running backup. The grants are Supabase's defaults. */
+import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { findServer } from '../../scripts/install/servers.mjs'
+import { patient } from '../../server/test/cluster/tie-breaker/conformance.ts'
+import { open as openAuthority } from '../stores/open-for-test.ts'
+import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
+import { written } from '../stores/store-suite.ts'
+import { serveQuarry } from './games/quarry.ts'
+import { connect } from './store-player.ts'
+import { readStored, runDump } from './stored-files.ts'
+
+const EDIT_TRIGGERS = `SELECT 1 FROM pg_trigger WHERE tgname LIKE 'tickmesh_edit_%'`
+const GRANT_ALL =
+  'GRANT ALL ON ALL TABLES IN SCHEMA public TO second; GRANT ALL ON ALL ROUTINES IN SCHEMA public TO second'
+let postgres: PostgresProcess
+let databases = 0
+
+/** The user `game` owns the database, and the tables of the dump. */
+async function newDatabase(dump?: Buffer) {
+  const name = `game${++databases}`
+  const sql = (text: string) => postgres.sql(text, name)
+  const urlOf = (user: string) => `postgres://${user}:secret@127.0.0.1:${postgres.port}/${name}`
+  await postgres.sql(`CREATE DATABASE ${name} OWNER game`)
+  for (const kind of ['TABLES', 'ROUTINES'])
+    await sql(
+      `ALTER DEFAULT PRIVILEGES FOR ROLE game IN SCHEMA public GRANT ALL ON ${kind} TO anon, authenticated, service_role`,
+    )
+  if (dump !== undefined) await runDump(postgres, name, `SET ROLE game; ${dump}`)
+  async function session() {
+    const admin = await postgres.connect(name)
+    onTestFinished(() => admin.end())
+    return admin
+  }
+  const openToPublic = () =>
+    sql(`SELECT relname FROM pg_class, unnest('{anon,authenticated}'::text[]) AS api WHERE relname LIKE 'tickmesh%' AND relkind = 'r'
+      AND has_table_privilege(api, oid, 'SELECT, INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER')
+      UNION SELECT proname FROM pg_proc WHERE proname LIKE 'tickmesh%' AND has_function_privilege('anon', oid, 'EXECUTE')`)
+  /** Holds the locks of `pg_dump`. Returns a function that ends it. */
+  async function beginBackup() {
+    const admin = await session()
+    const { rows } = await admin.query(`SELECT tablename FROM pg_tables WHERE tablename LIKE 'tickmesh%'`)
+    await admin.query(`BEGIN; LOCK ${rows.map(({ tablename }) => tablename)} IN ACCESS SHARE MODE`)
+    return () => admin.query('COMMIT')
+  }
+  return { owner: urlOf('game'), second: urlOf('second'), sql, session, openToPublic, beginBackup }
+}
+
+const villageOf = (release: string) => newDatabase(readStored(release, 'village.sql.gz'))
+
+describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () => {
+  beforeAll(async () => {
+    postgres = await startPostgres([])
+    await postgres.sql(`CREATE USER game PASSWORD 'secret' IN ROLE pg_read_server_files; CREATE USER second PASSWORD 'secret';
+      CREATE ROLE anon; CREATE ROLE authenticated; CREATE ROLE service_role BYPASSRLS; CREATE ROLE analyst`)
+  })
+  afterAll(() => postgres?.end())
+
+  it('servers that start at once close all tables and procedures to the public roles', async () => {
+    const { owner, sql, session, openToPublic } = await villageOf('0.3.0')
+    await sql('SET ROLE game; CREATE TABLE tickmeshy (x text)')
+    expect((await openToPublic()).length).toBeGreaterThan(20)
+    for (const { play } of await Promise.all([1, 2, 3].map(() => connect(owner))))
+      expect(await play('ann', 0, {})).toBe('saved')
+    expect(await openToPublic()).toEqual([{ relname: 'tickmeshy' }])
+    const admin = await session()
+    await admin.query('GRANT ALL ON ALL TABLES IN SCHEMA public TO anon; SET ROLE anon')
+    expect((await admin.query(`UPDATE tickmesh_saved SET data = '999999'`)).rowCount).toBe(0)
+  })
+
+  it("the table of a cluster's authority is closed to the public roles, too", async () => {
+    const { owner, openToPublic } = await newDatabase()
+    const authority = await openAuthority(owner)
+    expect(await authority.replace(await authority.read(patient()), 'vote', patient())).toBe(true)
+    expect(await openToPublic()).toEqual([])
+  })
+
+  it('a migration that alters tables waits for the end of a backup, and needs no restart', async () => {
+    const { owner, sql, openToPublic, beginBackup } = await villageOf('0.3.0')
+    const endBackup = await beginBackup()
+    const { play } = await connect(owner)
+    await expect(play('ann', 0, {})).rejects.toThrow('a backup or another long query')
+    expect(await openToPublic()).toEqual([])
+    await endBackup()
+    expect(await vi.waitFor(() => play('ann', 0, {}), 20_000)).toBe('saved')
+    expect(await sql(`SELECT 1 FROM pg_trigger WHERE tgname = 'tickmesh_guest_seen'`)).toHaveLength(1)
+  })
+
+  it.each([
+    ['0.7.0', 0],
+    ['0.9.0', 3],
+  ])(
+    'an upgrade from %s saves during a backup, and leaves retired triggers to a later start',
+    async (release, count) => {
+      const { owner, sql, openToPublic, beginBackup } = await villageOf(release)
+      const endBackup = await beginBackup()
+      for (const { play } of await Promise.all([connect(owner), connect(owner)]))
+        expect(await play('bob', 0, { gold: 99 })).toBe('saved')
+      expect([await openToPublic(), (await sql(EDIT_TRIGGERS)).length]).toEqual([[], count])
+      await endBackup()
+      await connect(owner)
+      expect(await sql(EDIT_TRIGGERS)).toEqual([])
+    },
+  )
+
+  it('a user that may not drop the triggers of 0.9.0 works with them, and a pending edit counts once', async () => {
+    const { second, sql } = await newDatabase(readStored('0.9.0', 'quarry.sql.gz'))
+    // With CREATE, the user can add the procedures that have changed since.
+    await sql(`${GRANT_ALL}; GRANT CREATE ON SCHEMA public TO second; DELETE FROM tickmesh_runs;
+      UPDATE tickmesh2_outbox SET due_ms = ${Date.now()}`)
+    const { server } = await serveQuarry({ database: second }, () => {})
+    onTestFinished(() => server.close())
+    const { accounts } = server
+    assert(accounts !== undefined)
+    const give = async (id: string) => (await accounts.change('ann', [{ path: 'gold', add: 100 }], { id })).isRepeated
+    expect([await give('ticket-1'), await give('ticket-3'), await give('ticket-3')]).toEqual([true, false, true])
+    expect([(await accounts.history('ann')).data, (await sql(EDIT_TRIGGERS)).length]).toEqual([{ gold: 203 }, 3])
+  })
+
+  it.each(['0.3.0', '0.7.0'])('a second user is refused until the owner has migrated %s', async (release) => {
+    const { owner, second, sql, openToPublic } = await villageOf(release)
+    await sql(`${GRANT_ALL}; GRANT SELECT ON tickmesh_saved TO analyst`)
+    await expect(connect(second)).rejects.toThrow('owns the tables')
+    await connect(owner)
+    // The outbox gets the grants of the older tables by itself. The tables that 0.3.0 lacks do not.
+    if (release === '0.3.0') {
+      await expect(connect(second)).rejects.toThrow('owns the tables')
+      await sql(GRANT_ALL)
+      for (const table of ['earlier', 'decisions', 'seasons', 'record'])
+        await sql(`ALTER TABLE tickmesh_${table} DISABLE ROW LEVEL SECURITY`)
+    }
+    const { play, ask } = await connect(second)
+    expect([await play('ann', 0, {}), await ask('countEffects', null), await openToPublic()]).toEqual(['saved', [], []])
+    expect(await sql(`SELECT 1 WHERE has_table_privilege('analyst', 'tickmesh2_outbox', 'SELECT')`)).toEqual([])
+  })
+
+  it('a user that may not call a procedure is refused', async () => {
+    const { owner, second, sql } = await newDatabase()
+    await sql('ALTER DEFAULT PRIVILEGES FOR ROLE game GRANT ALL ON TABLES TO second')
+    await connect(owner)
+    await sql('REVOKE ALL ON ALL ROUTINES IN SCHEMA public FROM second')
+    await expect(connect(second)).rejects.toThrow('permission denied for procedure')
+  })
+
+  it('the migration of large tables may take more than 10 s', async () => {
+    const { owner, sql } = await villageOf('0.3.0')
+    await sql(`INSERT INTO tickmesh_scores SELECT 'gold', n, repeat('x', 1000), n FROM generate_series(1, 20000) AS n;
+      CREATE FUNCTION slowly() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(5.5); RETURN NEW; END';
+      CREATE TRIGGER slowly BEFORE INSERT ON tickmesh_meta FOR EACH ROW EXECUTE FUNCTION slowly()`)
+    const { ask } = await connect(owner)
+    expect(await ask('boards', { limit: 9 })).toMatchObject([{ board: 'gold' }, { board: 'richest' }])
+  })
+
+  it('a server whose rows are hidden by row security gets errors, and does not start', async () => {
+    const { owner, second, sql } = await newDatabase()
+    const { hold, save } = await (await connect(owner)).room()
+    const ann = await hold('ann')
+    await sql(`ALTER TABLE tickmesh_saved FORCE ROW LEVEL SECURITY;
+      CREATE POLICY reading ON tickmesh_saved FOR SELECT USING (true); ${GRANT_ALL}`)
+    await expect(save('a', [''], written(ann, '1'))).rejects.toThrow('row-level security')
+    await expect(connect(second)).rejects.toThrow('row-level security')
+  })
+})

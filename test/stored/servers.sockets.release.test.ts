@@ -1,0 +1,3 @@
+import { serversSuite } from './servers-suite.ts'
+
+serversSuite('others')
