@@ -10,7 +10,7 @@ import { readStored, releasesSince } from './stored-files.ts'
 
 it('each release has stored files', () => {
   const page = readFileSync(new URL('../../docs/internals/compatibility.md', import.meta.url), 'utf8')
-  expect(releasesSince('0.1.0').sort()).toEqual(page.match(/(?<=^\| )\d+\.\d+\.\d+(?= \|)/gm)?.sort())
+  expect(releasesSince('0.1.0').sort()).toEqual(page.match(/(?<=^\| )\d+\.\d+\.\d+(?= \| `)/gm)?.sort())
 })
 
 it.each(releasesSince('0.1.0'))('a recording of %s replays as it did in that release', (release) => {
