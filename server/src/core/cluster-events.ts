@@ -131,7 +131,7 @@ export const CLUSTER_EVENTS = {
   'room-not-restored': 'error',
   /** A room could not be replicated. */
   'cannot-stand-by': 'warn',
-  /** A copy from a shard of 0.8.0 has inputs, and their replay gave another state. Make the steps deterministic. */
+  /** A journal of 0.8.0 or earlier has inputs, and their replay gave another state. Make the steps deterministic. */
   'replay-differs': 'warn',
   /** This shard could not resume a match from its replica. Any other shard with one tries next. Report it as a bug. */
   'replay-failed': 'error',

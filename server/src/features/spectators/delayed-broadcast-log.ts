@@ -15,7 +15,7 @@ export interface KnownState {
   readonly players: Map<number, KnownPlayer>
 }
 
-export interface Broadcast {
+interface Broadcast {
   readonly tick: number
   readonly bytes: Uint8Array
   readonly change: BroadcastChange | undefined

@@ -7,7 +7,7 @@ interface TableOptions<Row extends object> extends Pick<RoomState<Row>, 'lasts' 
   readonly kind: string
   /** The kind of the note that removes a row. The row's key follows. Default: `kind` with `-off`. */
   readonly off?: string
-  /** Add new fields at the end, and make them optional, because stored matches and shards of the previous release lack them. */
+  /** Add new fields at the end, and make them optional, because stored matches lack them. */
   readonly fields: Parameters<typeof record<Row>>[0]
   /** Default: the first field. */
   readonly keyOf?: (row: Row) => unknown
