@@ -9,8 +9,6 @@ export interface ChildExit {
 }
 
 interface ChildOptions {
-  /** Keeps the child's output off the terminal, because a server under attack logs a lot. */
-  readonly isQuiet?: boolean
   /** Further flags for Node. */
   readonly flags?: readonly string[]
   /** A program that starts Node, such as `nsenter`. */
@@ -19,7 +17,7 @@ interface ChildOptions {
 
 /** Node flags that every child process gets, even if a test started the parent process without them. */
 const FLAGS = [...SOURCE_FLAGS, '--expose-gc']
-/** A script that is JavaScript already runs without the loader, which takes memory. */
+/** A script that is JavaScript already needs no sources. */
 const BUILT_FLAGS = ['--expose-gc']
 const START_TIMEOUT_MS = 120_000
 const ANSWER_TIMEOUT_MS = 30_000
@@ -29,15 +27,9 @@ export class Child<Theirs extends Functions<Theirs>> extends Worker<Theirs & { s
   exit: ChildExit | undefined
   /** Resolves when the process has ended. */
   readonly gone: Promise<void>
-  #isStopping = false
 
   /** The child reads `setup` with `setupFromParent`. */
-  constructor(
-    name: string,
-    script: URL,
-    setup: object,
-    { isQuiet = false, flags = [], command = [] }: ChildOptions = {},
-  ) {
+  constructor(name: string, script: URL, setup: object, { flags = [], command = [] }: ChildOptions = {}) {
     const [execPath = '', ...before] = [...command, process.execPath]
     super(name, script, {
       args: [JSON.stringify(setup)],
@@ -46,7 +38,6 @@ export class Child<Theirs extends Functions<Theirs>> extends Worker<Theirs & { s
       env: { ...process.env, NODE_ENV: 'production' },
       // Some answers contain megabytes of integers, for which JSON would be slow.
       serialization: 'advanced',
-      isQuiet,
       patienceMs: ANSWER_TIMEOUT_MS,
     })
     this.gone = new Promise((resolve) =>
@@ -55,11 +46,6 @@ export class Child<Theirs extends Functions<Theirs>> extends Worker<Theirs & { s
         resolve()
       }),
     )
-  }
-
-  /** True if the process ended although the parent did not stop it. */
-  get crashed(): boolean {
-    return this.exit !== undefined && !this.#isStopping
   }
 
   get pid(): number {
@@ -71,16 +57,13 @@ export class Child<Theirs extends Functions<Theirs>> extends Worker<Theirs & { s
     this.process.on('message', ({ report }: { report?: Report }) => report !== undefined && read(report))
   }
 
-  /** If SIGKILL ends the process, it does not count as crashed. */
   signal(signal: NodeJS.Signals): void {
-    if (signal === 'SIGKILL') this.#isStopping = true
     this.process.kill(signal)
   }
 
   /** Asks the process to end and waits until it has. Kills it after 8 seconds. */
   async stop(): Promise<void> {
     if (this.exit !== undefined) return
-    this.#isStopping = true
     await (this as Child<object>).ask('stop', undefined, STOP_TIMEOUT_MS).catch(this.end)
     await this.gone
   }

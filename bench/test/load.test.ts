@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { maxHeld, nextRooms, rampEnd, refusal } from '../../tickmesh/src/commands/bench/load-ramp.ts'
 import { roundTripMsOf } from '../../tickmesh/src/commands/bench/round-trips.ts'
-import { FrameScanner } from '../src/load/frame-scanner.ts'
-import type { ServerFigures } from '../src/load/measured-process.ts'
+import { FrameScanner } from '../src/harness/frame-scanner.ts'
+import type { ServerFigures } from '../src/harness/measured-process.ts'
+import { turnOrder } from '../src/harness/rounds.ts'
+import { RoomPhase, TickMeter } from '../src/harness/tick-meter.ts'
+import { MAX_WARM_UP_SECONDS, settle, warmSeveral, warmUp, warmUpText } from '../src/harness/warm-up.ts'
 import { type Step, stepOf, validPairs } from '../src/load/step.ts'
-import { RoomPhase, TickMeter } from '../src/load/tick-meter.ts'
-import { turnOrder } from '../src/load/turn-order.ts'
-import { MAX_WARM_UP_SECONDS, settle, warmSeveral, warmUp, warmUpText } from '../src/load/warm-up.ts'
 import { DelayedAcks } from '../src/players/delayed-acks.ts'
 
 const HZ = 20
@@ -23,7 +23,6 @@ function step(rooms: number, changes: Partial<Step> = {}): Step {
     inputsShare: 1,
     loadCpuShare: 0.4,
     clientsBusyShare: 0.4,
-    rssMb: 100,
     bytesPerClientPerSecond: 600,
     ...changes,
   }
@@ -136,22 +135,18 @@ describe('the ramp of rooms', () => {
       roomTicks: 400,
       clientTicks: 6400,
       tickLatenessP99Ms: 2,
-      tickLatenessMaxMs: 5,
       rssMb: 100,
       rooms: 10,
       players: 160,
     }
-    const result = stepOf({
-      rooms: 10,
+    const result = stepOf(HZ, figures, {
       players: 160,
-      hz: HZ,
-      figures,
       states: 3200,
       bytesIn: 320_000,
       clientsBusyShare: 0.4,
       inputs: 6400,
-      loadCpuMicros: 500_000,
-      loadWallMs: 2000,
+      cpuMicros: 500_000,
+      wallMs: 2000,
     })
     expect(result).toMatchObject({
       cpuShare: 0.5,

@@ -1,8 +1,8 @@
 /** Tests the parts of the workloads of `peers` that play and judge: the hands, the check of acts, and the table. */
 import { defineGame } from '@tickmesh/shared'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { TickMeter } from '../src/harness/tick-meter.ts'
 import { FLOATS_PER_PLAYER, HandWrittenRooms } from '../src/load/hand-written-rooms.ts'
-import { TickMeter } from '../src/load/tick-meter.ts'
 import { Driver, isNews } from '../src/peers/driving/driver.ts'
 import { DEFAULT_RATES } from '../src/peers/driving/rates.ts'
 import { writeInput } from '../src/peers/hand-written-format.ts'
@@ -31,26 +31,22 @@ describe('the check of acts', () => {
 
 describe('the players who drive', () => {
   /** The inputs of one minute. */
-  function inputs(hasMouse: boolean, readsPerSecond: number) {
-    const driver = new Driver(7, 60, hasMouse, 0)
+  function inputs(readsPerSecond: number) {
+    const driver = new Driver(7, 60, 0)
     return Array.from({ length: 60 * readsPerSecond + 1 }, (_, read) => driver.read((1000 * read) / readsPerSecond))
   }
-  const news = (hasMouse: boolean) =>
-    inputs(hasMouse, 60).filter((input, at, all) => isNews(input, all[at - 1] ?? input)).length
 
   it('have the rates of a game that sets none', () => {
     const { tickRate, snapshotRate } = defineGame({ id: 'plain', input: {}, entities: {} })
     expect(DEFAULT_RATES).toEqual({ ticks: tickRate, states: snapshotRate })
   })
 
-  it('change each input with a mouse, and one or two in a second with keys', () => {
-    expect(news(true)).toBe(3600)
-    expect(news(false)).toBeGreaterThan(60)
-    expect(news(false)).toBeLessThan(120)
+  it('change each input', () => {
+    expect(inputs(60).filter((input, at, all) => isNews(input, all[at - 1] ?? input))).toHaveLength(3600)
   })
 
   it('dash equally often, however often a client reads them', () => {
-    const dashes = (readsPerSecond: number) => inputs(true, readsPerSecond).filter(({ dash }) => dash).length
+    const dashes = (readsPerSecond: number) => inputs(readsPerSecond).filter(({ dash }) => dash).length
     expect(dashes(20)).toBeGreaterThan(3)
     expect(dashes(144)).toBe(dashes(20))
   })
@@ -142,7 +138,7 @@ describe('the verdict on a workload', () => {
 
 it('the table of a workload shows each ratio beside its goal, and says which goals are missed', () => {
   const entry = (id: string) => ({ id, title: id, against: 'peer' })
-  const ours = { ...cost({}, DICE, 120_000), idleMicros: 30 }
+  const ours = cost({}, DICE, 120_000)
   const all = [
     { entry: entry('peer'), rounds: [cost()] },
     { entry: { ...entry('ours'), serverGoal: 1, clientGoal: 3 }, rounds: [ours] },
@@ -151,7 +147,7 @@ it('the table of a workload shows each ratio beside its goal, and says which goa
   const rows = all.map((measured) => costRowOf(measured, all))
   expect(costTable(rows, 'rolls').replaceAll(/ +/g, ' ').split('\n').slice(2)).toEqual([
     '| peer | 100 | peer | 1.00 | 50 | 1.00 | 7.0 | 2.0 | 20 | 40 | passes |',
-    '| ours | 120 (30 without rooms) | peer | 1.20 (goal 1, missed) | 50 | 1.00 (goal 3) | 7.0 | 2.0 | 20 | 40 | passes |',
+    '| ours | 120 | peer | 1.20 (goal 1, missed) | 50 | 1.00 (goal 3) | 7.0 | 2.0 | 20 | 40 | passes |',
     '| broken | - | peer | - | - | - | - | - | - | - | fails in 1 of 1: cannot start |',
   ])
 })
@@ -170,8 +166,8 @@ it('a failed round enters no median or ratio, but its unseen acts count', () => 
 
 it('refuses an unknown workload or server, and an option of another workload', async () => {
   const problem = (args: string) => expect(async () => run(args.split(' '))).rejects
-  await problem('--workload chess').toThrow('busy, waiting, defaults, keyboard')
-  await problem('--workload waiting --only tickmesh-ws').toThrow('tickmesh-20')
+  await problem('--workload chess').toThrow('busy, waiting, defaults')
+  await problem('--workload waiting --only tickmesh-ws').toThrow('tickmesh-60')
   await problem('--workload waiting --hz 60').toThrow('--hz does not apply')
   await problem('--roll-seconds=2').toThrow('--roll-seconds does not apply')
 })

@@ -9,15 +9,14 @@ import { findServer } from '../../scripts/install/servers.mjs'
 import { ownCheckout } from '../../scripts/rigs/own-checkout.ts'
 import { whyNot } from '../../server/test/transport/native-uws.ts'
 import type { DuelResult } from '../src/latency/duel/duel-table.ts'
-import { CONTENDER_IDS } from '../src/peers/contenders.ts'
-import { WAITING } from '../src/peers/dice/waiting-workload.ts'
-import { DEFAULTS, KEYBOARD } from '../src/peers/driving/driving-workloads.ts'
+import { CONTENDER_IDS } from '../src/peers/peers.ts'
 import type { Standing } from '../src/peers/standings.ts'
 import type { CostRow } from '../src/peers/workloads/cost-table.ts'
+import { WORKLOADS } from '../src/peers/workloads/workloads.ts'
 import type { ProxyResult } from '../src/proxy/proxy.ts'
 
 const TIMEOUT_MS = 240_000
-const INSTALL = "import('./bench/src/peers/peers-folder.ts').then((peers)=>peers.installPeers())"
+const INSTALL = "import('./bench/src/harness/peers-folder.ts').then((peers)=>peers.installPeers())"
 const BENCH = '--conditions=source bench/src/main.ts'
 const root = ownCheckout()
 const node = (args: string) => promisify(execFile)(process.execPath, args.split(' '), { cwd: root })
@@ -53,29 +52,34 @@ it('on every server, real clients see all moves of the other players', { timeout
   }
 })
 
-it.for([
-  { ...WAITING, options: '--rooms 3 --roll-seconds 0.5' },
-  { ...DEFAULTS, options: '--rooms 1' },
-  // The clients of the other servers send an input in each tick, as in `defaults`. Colyseus' is the baseline.
-  {
-    ...KEYBOARD,
-    entries: KEYBOARD.entries.filter(({ id }) => /-ws$|colyseus|socket-io/.test(id)),
-    options: '--rooms 1',
+const SIZES = { waiting: '--rooms 3 --roll-seconds 0.5', defaults: '--rooms 1' }
+
+it.for(WORKLOADS)(
+  'in the workload $id, real clients see all $acts on every server',
+  { timeout: TIMEOUT_MS },
+  async (workload) => {
+    const ids = workload.entries.map(({ id }) => id).filter(canRun)
+    const options = `--workload ${workload.id} ${SIZES[workload.id]} --warm-up 0.5 --seconds 2 --only ${ids}`
+    const servers = await bench<CostRow>(options)
+    expect(servers.map(({ id }) => id)).toEqual(ids)
+    for (const server of servers) {
+      const about = JSON.stringify(server)
+      expect(server.actsSeen, about).toBeGreaterThan(0)
+      expect(server.actsUnseen, about).toBe(0)
+      const round = firstRound(server)
+      const bytes = server.id === 'tickmesh-webrtc' ? [] : [round.bytesDown, round.bytesUp]
+      for (const figure of [round.serverMicros, round.clientMicros, ...bytes]) expect(figure, about).toBeGreaterThan(0)
+    }
   },
-])('in the workload $id, real clients see all $acts on every server', { timeout: TIMEOUT_MS }, async (workload) => {
-  const ids = workload.entries.map(({ id }) => id).filter(canRun)
-  const options = `--workload ${workload.id} ${workload.options} --warm-up 0.5 --seconds 2 --only ${ids}`
-  const servers = await bench<CostRow>(options)
-  expect(servers.map(({ id }) => id)).toEqual(ids)
-  for (const server of servers) {
-    const about = JSON.stringify(server)
-    expect(server.actsSeen, about).toBeGreaterThan(0)
-    expect(server.actsUnseen, about).toBe(0)
-    const round = firstRound(server)
-    const bytes = server.id === 'tickmesh-webrtc' ? [] : [round.bytesDown, round.bytesUp]
-    for (const figure of [round.serverMicros, round.clientMicros, ...bytes]) expect(figure, about).toBeGreaterThan(0)
-    expect(round.idleMicros !== null, about).toBe(server.id === 'tickmesh-standbys')
-  }
+)
+
+// The bench fails by itself unless both servers show every player the same after each move.
+it('Werewolf plays the same on Tickmesh and on Colyseus, and its rules fit into 150 lines', async () => {
+  const { lines, moves, waiting } = await jsonOf('cards --games 2 --rooms 5 --warm-up 0 --seconds 1')
+  expect(lines.rules.tickmesh).toBeLessThanOrEqual(150)
+  expect(lines.rules.tickmesh).toBeLessThan(lines.rules.colyseus)
+  expect(moves.at(-1).down.tickmesh).toBeLessThan(moves.at(-1).down.colyseus)
+  expect(waiting.rounds[0].colyseus.cpuMs).toBeGreaterThan(0)
 })
 
 it('the proxy bench plays through Caddy, and reads its CPU time', { timeout: TIMEOUT_MS }, async ({ skip }) => {

@@ -2,10 +2,9 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
 import { lockViolations } from '../../scripts/package/lock-file.ts'
+import { PEERS_FOLDER } from '../src/harness/peers-folder.ts'
 import { type Played, problemOf, type Turn, turnOf } from '../src/peers/measurement.ts'
 import { MovementMonitor } from '../src/peers/movement-monitor.ts'
-import { PEERS_FOLDER } from '../src/peers/peers-folder.ts'
-import { playersPerCore } from '../src/peers/per-core.ts'
 import { markdownTable, standingOf } from '../src/peers/standings.ts'
 
 /** Two players who know each other. The framework calls them 'a' and 'b'. */
@@ -68,7 +67,7 @@ function turn(changes: Partial<Played> = {}, cpuMicros = 120_000, clientTicks = 
   const server = { cpuMicros, wallMs: 2000, roomTicks: 250, clientTicks, rssMb: 80, rooms: 7, players: 100 }
   return turnOf(
     20,
-    { ...server, tickLatenessP99Ms: 2, tickLatenessMaxMs: 3 },
+    { ...server, tickLatenessP99Ms: 2 },
     {
       players: 100,
       wallMs: 2000,
@@ -101,27 +100,6 @@ describe('the verdict on a measurement', () => {
     expect(problemOf(turn({}, 120_000, 3700))).toBe('ticks missing')
     expect(problemOf(turn({ states: 3700 }))).toBe('states missing')
     expect(problemOf(turn({ inputs: 3700, ...seen([900]) }))).toBe('load process full')
-  })
-})
-
-describe('the search for players per core', () => {
-  it('comes within a tenth of the limit from below and from above, and names the limit', async () => {
-    for (const max of [7, 50, 230]) {
-      const found = await playersPerCore(50, 2, async (rooms) => turn({}, rooms > max ? 2_000_000 : 1_000_000))
-      expect(found.players).toBeLessThanOrEqual(max * 16)
-      expect(found.players).toBeGreaterThanOrEqual(max * 16 * 0.9)
-      expect(found.limit).toBe('core full')
-    }
-  })
-
-  it('does not take one failed measurement for the limit', async () => {
-    let turns = 0
-    const found = await playersPerCore(50, 2, async (rooms) => (turns++ === 0 || rooms > 80 ? 'stalled' : turn()))
-    expect(found.players).toBe(80 * 16)
-  })
-
-  it('finds no players for a server that always fails', async () => {
-    expect(await playersPerCore(50, 2, async () => 'it crashed')).toEqual({ players: 0, limit: 'it crashed' })
   })
 })
 

@@ -135,8 +135,8 @@ it("the proxy's cost leaves out invalid rounds", () => {
 
 it('a full restart counts only if all rooms came back', () => {
   const deploy = { rooms: 9, ownRoomMs: 10, resumeMs: 20 }
-  const resume = [{ rooms: 9, deploy, crash: { ...deploy, rooms: 8 } }]
-  const handover = [{ rooms: 5, roomsMoved: 5, newcomerMs: 30, allRoomsMs: 40 }]
+  const resume = [{ resume: { rooms: 9, deploy, crash: { ...deploy, rooms: 8 } } }]
+  const handover = [{ handover: { rooms: 5, roomsMoved: 5, newcomerMs: 30, allRoomsMs: 40 } }]
   expect(block('full-restart', { resume, handover })).toMatch(
     /deploy \| 9 \| 10 \| 20 .*crash \| no figure.*PostgreSQL \| 5 \| 30 \| 40 .*only 8 of 9/s,
   )

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
 import { playStarter } from '../src/corrections.ts'
 import { STARTERS } from '../src/published/parts.ts'
 
 it.each(STARTERS)('a lone player of %s sees no correction on a clean network', async (name) => {
-  const seconds = rounds(15, 60)
+  const seconds = 30
   expect(await playStarter(name, seconds, 1, 1)).toMatchObject({
     seconds,
     visibleOwnPerMinute: 0,

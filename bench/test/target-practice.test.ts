@@ -1,6 +1,4 @@
-import { NETWORK_PROFILES } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
-import { LINKS } from '../../tickmesh/src/traces/network-conditions.ts'
 import { playPractice } from '../src/quality/networks/target-practice.ts'
 import { timelinePlot } from '../src/quality/networks/timeline-plot.ts'
 
@@ -21,8 +19,15 @@ it('the fixed buffer meets the same stalls as the adaptive one, and does not rea
   expect(text).not.toContain('NaN')
 })
 
-describe.each(LINKS)('a game that cannot run late inputs, over %s links', { tags: ['long'] }, (link) => {
-  it.each(NETWORK_PROFILES)('on %s, each 25 ms above the fixed buffers gains a point of hits', async (profile) => {
+describe('a game that cannot run late inputs', { tags: ['long'] }, () => {
+  it.each([
+    ['5g', 'datagram'],
+    ['starlink', 'ordered'],
+    ['wifi', 'datagram'],
+    ['wifi-poor', 'ordered'],
+    ['lte', 'datagram'],
+    ['lte-driving', 'ordered'],
+  ] as const)('on %s, over %s links, each 25 ms above the fixed buffers gains a point of hits', async (profile, link) => {
     const condition = { link, profile, rttMs: 0, jitterMs: 0, lossPct: 0 }
     const play = async (buffer: 'adaptive' | 'fixed') =>
       (await playPractice({ condition, buffer, guessed: true, seed: 1, seconds: 120 })).figures

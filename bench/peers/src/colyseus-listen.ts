@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { matchMaker, type Room, Server } from '@colyseus/core'
 import { WebSocketTransport } from '@colyseus/ws-transport'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
-import type { StartedServer, Transport } from '../../src/load/messages.ts'
+import type { StartedServer, Transport } from '../../src/harness/server-setup.ts'
 
 export async function serveRoom(room: new () => Room, library: Transport = 'ws'): Promise<StartedServer> {
   // A join fails if its request meets a connection that the server is just closing as idle.

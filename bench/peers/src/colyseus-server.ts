@@ -1,7 +1,7 @@
 /** The load game on Colyseus, as https://docs.colyseus.io/netcode/server-input describes it. */
 import { type Client, Room } from '@colyseus/core'
-import type { StartedServer, Transport } from '../../src/load/messages.ts'
-import { RoomPhase, type TickMeter } from '../../src/load/tick-meter.ts'
+import type { StartedServer, Transport } from '../../src/harness/server-setup.ts'
+import { RoomPhase, type TickMeter } from '../../src/harness/tick-meter.ts'
 import { serveRoom } from './colyseus-listen.ts'
 import { GameState, MoveInput, PlayerState } from './colyseus-schema.ts'
 import { newPlayer, step } from './game.ts'

@@ -1,9 +1,9 @@
 /** The child process that runs the server of one other framework. It loads only the code of that framework. */
 
-import { answerOrders } from '../../src/load/measured-process.ts'
-import { TickMeter } from '../../src/load/tick-meter.ts'
+import { answerOrders } from '../../src/harness/measured-process.ts'
+import type { PeerKind, ServerSetup } from '../../src/harness/server-setup.ts'
+import { TickMeter } from '../../src/harness/tick-meter.ts'
 import { setupFromParent } from '../../src/parent.ts'
-import type { PeerSetup } from '../../src/peers/contenders.ts'
 
 const servers = {
   colyseus: () => import('./colyseus-server.ts'),
@@ -11,7 +11,7 @@ const servers = {
   'socket-io': () => import('./socket-io-server.ts'),
 }
 
-const { kind, hz, statesHz = hz, transport } = setupFromParent<PeerSetup>()
+const { kind, hz, statesHz = hz, transport } = setupFromParent<ServerSetup & { kind: PeerKind }>()
 const meter = new TickMeter(1000 / hz)
 const { start } = await servers[kind]()
 answerOrders(await start(hz, meter, statesHz, transport), meter)

@@ -2,9 +2,10 @@
  * The load game on socket.io, which has rooms but does not synchronize state. So it carries the messages of the
  * hand-written rooms.
  */
+
+import type { StartedServer } from '../../src/harness/server-setup.ts'
+import type { TickMeter } from '../../src/harness/tick-meter.ts'
 import { HAND_INPUT_BYTES, HandWrittenRooms } from '../../src/load/hand-written-rooms.ts'
-import type { StartedServer } from '../../src/load/messages.ts'
-import type { TickMeter } from '../../src/load/tick-meter.ts'
 import { listenOnSocketIo } from './socket-io-listen.ts'
 
 export async function start(hz: number, meter: TickMeter, statesHz: number): Promise<StartedServer> {

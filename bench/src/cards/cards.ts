@@ -17,23 +17,19 @@
  */
 import { readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
-import { Child, startServerChild } from '../child.ts'
-import { grown, mean } from '../figures.ts'
-import { buildBench } from '../load/build-servers.ts'
-import type { MeasuredServer } from '../load/measured-process.ts'
+import { mean } from '../figures.ts'
+import { BenchServer } from '../harness/bench-server.ts'
+import { ClientCrowd } from '../harness/client-crowd.ts'
+import { peerVersion } from '../harness/peers-folder.ts'
 import { option, readOptions } from '../options.ts'
-import { buildPeers } from '../peers/build-peers.ts'
-import { peerVersion } from '../peers/peers-folder.ts'
 import { finish, heading, progress } from '../report.ts'
 import { type Both, type CardsResult, cardsTables, type MoveBytes, type WaitingCost } from './cards-tables.ts'
 import type { PlayedMove, PlayersProcess } from './players-process.ts'
 import { NAMES } from './scripted-game.ts'
 
 type Framework = keyof Both<unknown>
-type Server = Awaited<ReturnType<typeof startServerChild<MeasuredServer>>>
 
 const PLAYERS_PER_WAITING_ROOM = 4
-const PATIENCE_MS = 600_000
 
 export async function run(args: readonly string[]): Promise<void> {
   const { games, rooms, warmUp, seconds, rounds, only } = readOptions(args, {
@@ -78,42 +74,26 @@ function countLines(): NonNullable<CardsResult['lines']> {
   }
 }
 
-let peers: Promise<URL> | undefined
-
-async function withPlayers<Value>(
+function withPlayers<Value>(
   framework: Framework,
   size: { readonly rooms: number; readonly playersPerRoom: number },
-  measure: (server: Server, players: Child<PlayersProcess>) => Promise<Value>,
+  use: (server: BenchServer, crowd: ClientCrowd<PlayersProcess>) => Promise<Value>,
 ): Promise<Value> {
   progress(`${framework}: ${size.rooms} rooms of ${size.playersPerRoom}`)
-  const ours = await buildBench('cards', ['players-process', 'tickmesh-cards-client', 'tickmesh-cards-server-process'])
-  peers ??= buildPeers()
-  const built = { tickmesh: ours, colyseus: await peers }[framework]
-  const server = await startServerChild<MeasuredServer>(new URL(`${framework}-cards-server-process.js`, built), {})
-  const client = new URL(`${framework}-cards-client.js`, built).href
-  const setup = { ...size, client, port: server.port }
-  const players = new Child<PlayersProcess>('players', new URL('players-process.js', ours), setup)
-  try {
-    const joining = setInterval(() => {
-      server.ask('figures').then(
-        ({ players }) => progress(`${players} players have joined`),
-        () => {},
-      )
-    }, 20_000)
-    await players.ask('failure', undefined, PATIENCE_MS).finally(() => clearInterval(joining))
-    const value = await measure(server, players)
-    const failure = await players.ask('failure')
-    if (failure !== undefined) throw new Error(`A player of ${framework} lost its connection: ${failure}`)
-    return value
-  } finally {
-    await players.stop()
-    await server.stop()
-  }
+  // Each framework's game has its own rate.
+  return BenchServer.during(
+    { name: 'cards', hz: 0 },
+    framework === 'tickmesh' ? 'tickmesh-ws' : framework,
+    (server) => {
+      const crowd = new ClientCrowd<PlayersProcess>(server, size)
+      return server.play(crowd, () => use(server, crowd))
+    },
+  )
 }
 
 function play(framework: Framework, rooms: number): Promise<PlayedMove[]> {
-  return withPlayers(framework, { rooms, playersPerRoom: NAMES.length }, (_server, players) =>
-    players.ask('play', undefined, 120_000),
+  return withPlayers(framework, { rooms, playersPerRoom: NAMES.length }, (_server, crowd) =>
+    crowd.child.ask('play', undefined, 120_000),
   )
 }
 
@@ -135,21 +115,17 @@ function compareMoves(played: Both<readonly PlayedMove[]>): MoveBytes[] {
 }
 
 function measureWaiting(framework: Framework, rooms: number, warmUp: number, seconds: number): Promise<WaitingCost> {
-  return withPlayers(framework, { rooms, playersPerRoom: PLAYERS_PER_WAITING_ROOM }, async (server, players) => {
+  return withPlayers(framework, { rooms, playersPerRoom: PLAYERS_PER_WAITING_ROOM }, async (server, crowd) => {
     await wait(1000 * warmUp)
-    const before = await players.ask('bytes')
-    await server.ask('start')
-    await wait(1000 * seconds)
-    const served = await server.ask('figures')
-    const { down, up, sockets } = grown(before, await players.ask('bytes'))
+    const { served, played } = await server.measure(crowd, 1000 * seconds)
+    const { sockets, bytesDown, bytesUp, wallMs } = played
     if (sockets > 0) progress(`the clients opened ${sockets} further connections, as they do when a server is silent`)
     if (served.rooms !== rooms || served.players !== rooms * PLAYERS_PER_WAITING_ROOM)
       throw new Error(`${framework} has ${served.rooms} rooms with ${served.players} players, of ${rooms} rooms.`)
-    const wallSeconds = served.wallMs / 1000
     return {
-      cpuMs: served.cpuMicros / 1000 / wallSeconds,
+      cpuMs: served.cpuMicros / served.wallMs,
       rssMb: served.rssMb,
-      bytes: (down + up) / served.players / wallSeconds,
+      bytes: (1000 * (bytesDown + bytesUp)) / served.players / wallMs,
     }
   })
 }

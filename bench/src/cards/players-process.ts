@@ -1,20 +1,10 @@
 /** The child process with the real clients of one framework. It counts the bytes of its sockets. */
-import { subscribe } from 'node:diagnostics_channel'
-import type { Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
-import { grown, sum } from '../figures.ts'
+import { grown } from '../figures.ts'
+import { type ClientsSetup, countSockets, inBatches } from '../harness/clients.ts'
 import { answerParent, setupFromParent } from '../parent.ts'
-import { inBatches } from '../peers/workloads/players.ts'
 import type { CardsClient, FillRoom } from './cards-client.ts'
 import { type Move, type MoveKind, makeMove, moverOf, NAMES, SCRIPT, screensOf } from './scripted-game.ts'
-
-export interface PlayersSetup {
-  /** The URL of the module with `fillRoom`. */
-  readonly client: string
-  readonly port: number
-  readonly rooms: number
-  readonly playersPerRoom: number
-}
 
 export interface PlayedMove {
   readonly kind: MoveKind
@@ -32,14 +22,8 @@ const AFTER_MOVE_MS = 200
 
 const ROOMS_AT_ONCE = 25
 
-const setup = setupFromParent<PlayersSetup>()
-const sockets: Socket[] = []
-subscribe('net.client.socket', (message) => sockets.push((message as { socket: Socket }).socket))
-const bytes = () => ({
-  sockets: sockets.length,
-  down: sum(sockets.map(({ bytesRead }) => bytesRead)),
-  up: sum(sockets.map(({ bytesWritten }) => bytesWritten)),
-})
+const setup = setupFromParent<ClientsSetup & { readonly playersPerRoom: number }>()
+const sockets = countSockets()
 
 let failure: string | undefined
 const { fillRoom }: { fillRoom: FillRoom } = await import(setup.client)
@@ -62,17 +46,27 @@ function moveAndSee(clients: readonly CardsClient[], move: Move): Promise<void> 
   })
 }
 
+function since(before: ReturnType<typeof sockets>) {
+  if (failure !== undefined) throw new Error(`A player lost its connection: ${failure}`)
+  return grown(before, sockets())
+}
+
+let atStart = sockets()
 const calls = answerParent({
-  bytes,
-  failure: () => failure,
+  start() {
+    atStart = sockets()
+  },
+  figures: () => since(atStart),
+  // Their server stops with them.
+  leave() {},
   async play(): Promise<PlayedMove[]> {
     await wait(SETTLE_MS)
     const played: PlayedMove[] = []
     for (const move of SCRIPT) {
-      const before = bytes()
+      const before = sockets()
       await Promise.all(rooms.map((clients) => moveAndSee(clients, move)))
       await wait(AFTER_MOVE_MS)
-      const { down, up } = grown(before, bytes())
+      const { bytesDown: down, bytesUp: up } = since(before)
       played.push({ kind: move.kind, down: down / rooms.length, up: up / rooms.length, screens: rooms.map(screensOf) })
     }
     return played

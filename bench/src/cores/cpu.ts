@@ -10,7 +10,7 @@ import { readMetrics } from '../../../tickmesh/src/commands/bench/load/server-me
 import { IMAGE_NODE_FLAGS } from '../../../tickmesh/src/commands/deploy/dockerfile.ts'
 import { MAX_SHARDS, shardsForMachine } from '../../../tickmesh/src/supervisor/shard-count.ts'
 import { grown, round } from '../figures.ts'
-import { figure, tableOf } from '../peers/markdown-table.ts'
+import { figure, tableOf } from '../markdown-table.ts'
 import { problemText } from '../problem-text.ts'
 import { progress } from '../report.ts'
 import { LightweightClients } from './lightweight-clients.ts'
@@ -101,7 +101,7 @@ export async function measureCpu(game: StarterGame, setup: Setup, plan: CpuPlan)
       if (plan.usualOnly || usual.problem !== undefined) return rows
       return [...rows, { ...about, load: 'near a full core', ...(await nearFullCore(usual, roomSize, measure)) }]
     } finally {
-      crowd.end()
+      crowd.leave()
     }
   }
   try {

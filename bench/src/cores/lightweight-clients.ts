@@ -4,8 +4,8 @@ import { setTimeout as wait } from 'node:timers/promises'
 import type { CompiledGame } from '@tickmesh/shared/internal'
 import { GameMessageEncoder } from '../../../client-sdk/src/session/game-message-encoder.ts'
 import { sum } from '../figures.ts'
-import { RtcSocket } from '../load/rtc-socket.ts'
-import { Swarm } from '../load/swarm.ts'
+import { RtcSocket } from '../harness/rtc-socket.ts'
+import { Swarm } from '../harness/swarm.ts'
 import { type Wire, WirePlayer, wireOf } from '../players/wire-player.ts'
 import { LossySocket } from './lossy-socket.ts'
 import { randomHands } from './random-inputs.ts'
@@ -79,13 +79,13 @@ export class LightweightClients extends Swarm<WirePlayer> {
     while (!first.playing && first.failure === undefined && performance.now() < untilMs) await wait(2)
     if (first.isRedirected) return
     this.players.push(first)
-    await this.join(count, JOINS_AT_ONCE, make)
+    await this.fill(count, JOINS_AT_ONCE, make)
   }
 
-  get counts() {
-    const total = (name: 'states' | 'lateStates' | 'inputs') => sum(this.players.map((player) => player[name]))
+  override get counts() {
+    const total = (name: 'lateStates' | 'inputs') => sum(this.players.map((player) => player[name]))
     const lossy = this.players.filter((_player, n) => this.#hasLoss && n % this.#roomSize === 0)
     const statesPerLossyPlayer = sum(lossy.map(({ states }) => states / lossy.length))
-    return { statesPerLossyPlayer, states: total('states'), lateStates: total('lateStates'), inputs: total('inputs') }
+    return { ...super.counts, statesPerLossyPlayer, lateStates: total('lateStates'), inputs: total('inputs') }
   }
 }

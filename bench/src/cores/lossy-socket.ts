@@ -1,7 +1,7 @@
 /** A WebRTC connection that loses 2 % of its datagrams in each direction. Like the real client, it then sends inputs twice. */
 import { INPUT } from '@tickmesh/shared/internal'
-import type { ScannerHost } from '../load/frame-scanner.ts'
-import { RtcSocket } from '../load/rtc-socket.ts'
+import type { ScannerHost } from '../harness/frame-scanner.ts'
+import { RtcSocket } from '../harness/rtc-socket.ts'
 import { isSnapshot } from '../players/snapshot-head.ts'
 
 const LOSES_EVERY = 50

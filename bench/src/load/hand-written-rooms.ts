@@ -3,8 +3,9 @@
  * inputs and sends every player the full state as floats each tick. It has no history, lag compensation or limits. If
  * not each tick has a state, a state contains only the players who have changed.
  */
+
+import { RoomPhase, type TickMeter } from '../harness/tick-meter.ts'
 import { drive, FIELD_SIZE } from './drive.ts'
-import { RoomPhase, type TickMeter } from './tick-meter.ts'
 
 /** Size of an input message. It contains: u32 sequence, i8 x, i8 y, f32 aim, u8 fire, u8 dashes. */
 export const HAND_INPUT_BYTES = 12

@@ -2,9 +2,9 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { WebSocketServer } from 'ws'
+import type { StartedServer } from '../harness/server-setup.ts'
+import type { TickMeter } from '../harness/tick-meter.ts'
 import { HAND_INPUT_BYTES, HandWrittenRooms } from './hand-written-rooms.ts'
-import type { StartedServer } from './messages.ts'
-import type { TickMeter } from './tick-meter.ts'
 
 /** Starts the server. It runs until the process ends. The URL path of a connection names its room. */
 export async function startHandWritten(hz: number, meter: TickMeter, statesHz = hz): Promise<StartedServer> {

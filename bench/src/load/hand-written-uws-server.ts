@@ -1,8 +1,9 @@
 /** The server to compare Tickmesh on uWebSockets.js with: the hand-written rooms over the same library. */
+
+import { listenOnLoopback, loadNativeUws } from '../harness/native-uws.ts'
+import type { StartedServer } from '../harness/server-setup.ts'
+import type { TickMeter } from '../harness/tick-meter.ts'
 import { HAND_INPUT_BYTES, type HandWrittenRoomPlayer, HandWrittenRooms } from './hand-written-rooms.ts'
-import type { StartedServer } from './messages.ts'
-import { listenOnLoopback, loadNativeUws } from './native-uws.ts'
-import type { TickMeter } from './tick-meter.ts'
 
 interface Connection {
   readonly room: string

@@ -1,8 +1,9 @@
 /** The child process that runs one of the compared servers. It loads only the code of that server. */
+
+import { answerOrders } from '../harness/measured-process.ts'
+import type { ServerSetup, StartedServer } from '../harness/server-setup.ts'
+import { TickMeter } from '../harness/tick-meter.ts'
 import { setupFromParent } from '../parent.ts'
-import { answerOrders } from './measured-process.ts'
-import type { ServerSetup, StartedServer } from './messages.ts'
-import { TickMeter } from './tick-meter.ts'
 
 const setup = setupFromParent<ServerSetup>()
 const { kind, hz, statesHz = hz, transport } = setup

@@ -1,32 +1,21 @@
 /** The figures of one measurement of the load bench. */
 import { type RampStep, refusal } from '../../../tickmesh/src/commands/bench/load-ramp.ts'
 import { round } from '../figures.ts'
+import type { ServerFigures } from '../harness/measured-process.ts'
+import type { Swarmed } from '../harness/swarm.ts'
 import { spreadOf } from '../published/cells.ts'
-import type { ServerFigures } from './measured-process.ts'
+import { PLAYERS_PER_ROOM } from './load-game.ts'
 
 export interface Step extends RampStep {
   readonly microsPerClientTick: number
   /** CPU time of the process with the simulated players, as a share of one core. */
   readonly loadCpuShare: number
-  readonly rssMb: number
   readonly bytesPerClientPerSecond: number
 }
 
-export interface Measured {
-  readonly rooms: number
-  readonly players: number
-  readonly hz: number
-  readonly figures: ServerFigures
-  readonly states: number
-  readonly bytesIn: number
-  readonly inputs: number
-  readonly loadCpuMicros: number
-  readonly loadWallMs: number
-  readonly clientsBusyShare: number
-}
-
-export function stepOf(measured: Measured): Step {
-  const { rooms, players, hz, figures, loadWallMs } = measured
+export function stepOf(hz: number, figures: ServerFigures, measured: Swarmed): Step {
+  const { players, wallMs: loadWallMs } = measured
+  const rooms = players / PLAYERS_PER_ROOM
   const ticksDue = (rooms * hz * figures.wallMs) / 1000
   const inputsDue = (players * hz * loadWallMs) / 1000
   return {
@@ -39,8 +28,7 @@ export function stepOf(measured: Measured): Step {
     statesShare: round(measured.states / (figures.clientTicks * (loadWallMs / figures.wallMs)), 3),
     inputsShare: round(measured.inputs / inputsDue, 3),
     clientsBusyShare: round(measured.clientsBusyShare, 3),
-    loadCpuShare: round(measured.loadCpuMicros / 1000 / loadWallMs, 3),
-    rssMb: figures.rssMb,
+    loadCpuShare: round(measured.cpuMicros / 1000 / loadWallMs, 3),
     bytesPerClientPerSecond: Math.round(measured.bytesIn / players / (loadWallMs / 1000)),
   }
 }

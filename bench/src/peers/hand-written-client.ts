@@ -1,6 +1,6 @@
 /** The client of the hand-written servers. */
-import type { ScannerHost } from '../load/frame-scanner.ts'
-import { RawSocket } from '../load/raw-socket.ts'
+import type { ScannerHost } from '../harness/frame-scanner.ts'
+import { RawSocket } from '../harness/raw-socket.ts'
 import type { Connect } from './client.ts'
 import { readState, writeInput } from './hand-written-format.ts'
 

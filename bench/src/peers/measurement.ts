@@ -1,7 +1,7 @@
 /** The figures of one measurement of one server, and the check that is the same for all servers. */
 import { MAX_BUSY_SHARE } from '../../../tickmesh/src/commands/bench/client-load.ts'
 import { percentile } from '../figures.ts'
-import type { ServerFigures } from '../load/measured-process.ts'
+import type { ServerFigures } from '../harness/measured-process.ts'
 import type { SeenMoves } from './movement-monitor.ts'
 
 /** A move is in time if the other players have it this long after it was sent. */

@@ -1,5 +1,5 @@
 /** A simulated player who plays through the client of any framework, with the same inputs as those of the load bench. */
-import { InputGenerator, type LoadPlayer } from '../load/player.ts'
+import { InputGenerator, type LoadPlayer } from '../harness/raw-player.ts'
 import type { Client, ClientUser, Connect, Input, Place } from './client.ts'
 import { AIM_STEPS, type MovementMonitor } from './movement-monitor.ts'
 

@@ -1,24 +1,19 @@
 /** Turns the measurements of all servers into the bench's result, and into a table in Markdown. */
 import { sum } from '../figures.ts'
-import type { WarmUp } from '../load/warm-up.ts'
+import type { Rounds } from '../harness/rounds.ts'
+import { type Column, checkText, figure, middle, tableOf } from '../markdown-table.ts'
 import { spreadOf, spreadText } from '../published/cells.ts'
-import { type Column, checkText, figure, middle, tableOf } from './markdown-table.ts'
 import { problemOf, type Turn } from './measurement.ts'
-import type { PerCore } from './per-core.ts'
 
-/** What happened to one server. Each round has a measurement, or the reason why there is none. */
-export interface Outcome {
+interface Outcome extends Rounds<Turn> {
   readonly id: string
   readonly title: string
-  readonly rounds: (Turn | string)[]
-  warmUp?: WarmUp
-  perCore?: PerCore
 }
 
 /** The figures are medians of the rounds that passed the check, or null if none did. */
 export type Standing = ReturnType<typeof standingOf>
 
-export function standingOf({ id, title, rounds, warmUp, perCore }: Outcome, baseline: Outcome | undefined) {
+export function standingOf({ id, title, rounds, warmUp }: Outcome, baseline: Outcome | undefined) {
   const turns = rounds.filter((turn) => typeof turn !== 'string')
   const of = (figure: keyof Turn, digits: number) =>
     middle(
@@ -47,7 +42,6 @@ export function standingOf({ id, title, rounds, warmUp, perCore }: Outcome, base
     rounds: rounds.length,
     /** Each round as measured, including those that failed. */
     measurements: rounds,
-    perCore: perCore ?? null,
   }
 }
 
@@ -68,12 +62,6 @@ const COLUMNS: readonly Column<Standing>[] = [
   ['check', checkText],
 ]
 
-const PER_CORE: Column<Standing> = [
-  'players per core (limit)',
-  ({ perCore }) => (perCore === null ? '-' : `${figure(perCore.players, 0)} (${perCore.limit})`),
-]
-
 export function markdownTable(standings: readonly Standing[]): string {
-  const shown = standings.some(({ perCore }) => perCore !== null) ? [...COLUMNS, PER_CORE] : COLUMNS
-  return tableOf(shown, standings)
+  return tableOf(COLUMNS, standings)
 }

@@ -20,8 +20,7 @@ import {
   packControl,
 } from '@tickmesh/shared/internal'
 import { roundTripMsOf } from '../../../tickmesh/src/commands/bench/round-trips.ts'
-import type { SnapshotSampler } from '../interest/snapshot-sampler.ts'
-import { helloOf, InputGenerator, RawPlayer, type SocketClass } from '../load/player.ts'
+import { helloOf, InputGenerator, RawPlayer, type SocketClass } from '../harness/raw-player.ts'
 import { DelayedAcks } from './delayed-acks.ts'
 import { isSnapshot, readHead } from './snapshot-head.ts'
 
@@ -61,8 +60,6 @@ interface Place {
   readonly path?: string
   readonly room?: string
   readonly options?: object
-  /** Decodes the whole snapshots of this player, to check them. */
-  readonly sample?: SnapshotSampler | undefined
 }
 
 export class WirePlayer extends RawPlayer {
@@ -74,19 +71,17 @@ export class WirePlayer extends RawPlayer {
   isRedirected = false
   readonly #wire: Wire
   readonly #ring: InputRing
-  readonly #sample: SnapshotSampler | undefined
   readonly #snapshot = createFrameHead()
   readonly #acks: DelayedAcks
   #snapshotMs = 0
   #groupTicks = 1
   #sentTick = -1
 
-  constructor(wire: Wire, { port, seed, path = '/tickmesh', sample, ...own }: Place) {
+  constructor(wire: Wire, { port, seed, path = '/tickmesh', ...own }: Place) {
     const { game } = wire
     const hello = helloOf(game, { ...wire.hello, ...own })
     super(port, path, new InputGenerator(seed, game.tickRate), hello, wire.datagramSocket ?? wire.orderedSocket)
     this.#wire = wire
-    this.#sample = sample
     this.#ring = new InputRing(game, 32)
     this.#acks = new DelayedAcks(roundTripMsOf(seed))
   }
@@ -99,8 +94,6 @@ export class WirePlayer extends RawPlayer {
     const head = this.#snapshot
     if (readHead(this.#wire.game, head, bytes, from) < 0)
       return this.onEnd('a snapshot is malformed. Client and server must use the same game definition.')
-    const problem = this.#sample?.take(bytes.subarray(from, to))
-    if (problem !== undefined) return this.onEnd(problem)
     if (head.usedMask >>> 0 !== 2 ** head.usedCount - 1) this.lateStates++
     this.#snapshotMs = performance.now()
     this.#acks.add(head.tick, head.newestInputTick, this.#snapshotMs)
@@ -120,10 +113,8 @@ export class WirePlayer extends RawPlayer {
   #control(bytes: Uint8Array): void {
     const decoded = decodeControl(bytes)
     if (!decoded.ok) return
-    const { t, seat, ticks, entries, message } = decoded.value as Readonly<Record<string, unknown>>
-    if (t === 'welcome') this.#sample?.welcome(Number(seat))
-    else if (t === 'prior' && entries instanceof Uint8Array) this.#sample?.addPrior(entries.slice())
-    else if (t === 'group') this.#groupTicks = Number(ticks)
+    const { t, ticks, message } = decoded.value as Readonly<Record<string, unknown>>
+    if (t === 'group') this.#groupTicks = Number(ticks)
     else if (t === 'moved') this.isRedirected = true
     else if (t === 'refused' || t === 'bye') this.onEnd(`${t}: ${message}`)
   }

@@ -12,17 +12,14 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { ensureServers } from '../../../scripts/install/servers.mjs'
 import { freePort } from '../../../scripts/rigs/free-ports.ts'
 import { Certificate, RealProxy } from '../../../test/proxies/real-proxy.ts'
-import { busyMeter, clientsProblem } from '../../../tickmesh/src/commands/bench/client-load.ts'
-import { type ServerChild, startServerChild } from '../child.ts'
-import { grown, sum } from '../figures.ts'
-import { builtServer } from '../load/build-servers.ts'
-import { Crowd } from '../load/crowd.ts'
+import { clientsProblem } from '../../../tickmesh/src/commands/bench/client-load.ts'
+import { sum } from '../figures.ts'
+import { BenchServer } from '../harness/bench-server.ts'
+import type { SocketClass } from '../harness/raw-player.ts'
+import { RawSocket } from '../harness/raw-socket.ts'
+import { RoomsCrowd } from '../harness/rooms-crowd.ts'
 import { makeLoadGame, PLAYERS_PER_ROOM } from '../load/load-game.ts'
-import type { MeasuredServer } from '../load/measured-process.ts'
-import type { SocketClass } from '../load/player.ts'
-import { RawSocket } from '../load/raw-socket.ts'
 import { option, readOptions } from '../options.ts'
-import { deployedSetup } from '../peers/driving/deployed-setup.ts'
 import { DEFAULT_RATES } from '../peers/driving/rates.ts'
 import { MIN_SHARE } from '../peers/measurement.ts'
 import { WirePlayer, wireOf } from '../players/wire-player.ts'
@@ -60,8 +57,7 @@ export async function run(args: readonly string[]): Promise<void> {
   heading(`Proxy: ${rooms * PLAYERS_PER_ROOM} players on WebSockets, behind Caddy ${caddyVersion}`)
 
   const measured: ProxyRound[] = []
-  await behindCaddy(async (server, proxy, crowd) => {
-    await crowd.resize(rooms)
+  await behindCaddy(rooms, async (server, proxy, crowd) => {
     await wait(warmUp * 1000)
     while (measured.length < rounds) measured.push(await measure(server, proxy, crowd, seconds))
   })
@@ -76,25 +72,30 @@ export async function run(args: readonly string[]): Promise<void> {
   finish(args, { caddyVersion, players: rooms * PLAYERS_PER_ROOM, seconds, rounds: measured } satisfies ProxyResult)
 }
 
-type Server = ServerChild<MeasuredServer>
-
-async function behindCaddy(use: (server: Server, proxy: RealProxy, crowd: Crowd) => Promise<void>): Promise<void> {
+async function behindCaddy(
+  rooms: number,
+  use: (server: BenchServer, proxy: RealProxy, crowd: RoomsCrowd) => Promise<void>,
+) {
   const certificate = new Certificate()
   process.once('exit', () => certificate.remove())
   const port = await freePort()
-  const server = await startServerChild<MeasuredServer>(await builtServer('load'), await deployedSetup())
+  const server = await BenchServer.start(
+    { name: 'load', hz: DEFAULT_RATES.ticks, statesHz: DEFAULT_RATES.states },
+    'tickmesh-deployed',
+  )
   const proxy = new RealProxy('caddy', certificate.dir, port, [server.port], CADDYFILE)
-  const crowd = crowdAt(port, certificate.text)
+  const crowd = tlsCrowd(rooms, certificate.text)
   try {
     await proxy.ready(async () => proxy.printed.includes('serving initial configuration'))
+    await crowd.join(port)
     await use(server, proxy, crowd)
   } finally {
-    crowd.end()
+    crowd.leave()
     await Promise.all([proxy.stop(), server.stop()])
   }
 }
 
-function crowdAt(port: number, certificate: string): Crowd {
+function tlsCrowd(rooms: number, certificate: string): RoomsCrowd {
   const { ticks, states } = DEFAULT_RATES
   const orderedSocket: SocketClass = class extends RawSocket {
     constructor(...[port, path, host, onOpen]: ConstructorParameters<SocketClass>) {
@@ -106,19 +107,16 @@ function crowdAt(port: number, certificate: string): Crowd {
     leadTicks: LEAD_TICKS,
     orderedSocket,
   }
-  return new Crowd('proxied', ticks, (room, seed) => new WirePlayer(wire, { port, room, seed }))
+  return new RoomsCrowd(ticks, rooms, (place) => new WirePlayer(wire, place))
 }
 
-async function measure(server: Server, proxy: RealProxy, crowd: Crowd, seconds: number) {
-  const totals = () => ({ ...crowd.counts, proxyMicros: cpuMicrosOf(proxy), wallMs: performance.now() })
-  await server.ask('start')
-  const before = totals()
-  const busyShare = busyMeter()
-  await wait(seconds * 1000)
-  const { states, inputs, proxyMicros, wallMs } = grown(before, totals())
-  const ofClients = clientsProblem(busyShare())
-  const served = await server.ask('figures')
-  crowd.throwFailure()
+async function measure(server: BenchServer, proxy: RealProxy, crowd: RoomsCrowd, seconds: number) {
+  function count() {
+    const [counted, beforeMicros] = [crowd.count(), cpuMicrosOf(proxy)]
+    return () => ({ ...counted(), proxyMicros: cpuMicrosOf(proxy) - beforeMicros })
+  }
+  const { served, played } = await server.measure({ count }, seconds * 1000)
+  const { states, inputs, proxyMicros, wallMs, clientsBusyShare } = played
   const perPlayerSecond = (total: number, ms = wallMs) => (1000 * total) / ms / crowd.players.length
   const share = Math.min(perPlayerSecond(states) / DEFAULT_RATES.states, perPlayerSecond(inputs) / DEFAULT_RATES.ticks)
   return {
@@ -126,7 +124,7 @@ async function measure(server: Server, proxy: RealProxy, crowd: Crowd, seconds: 
     serverMicros: perPlayerSecond(served.cpuMicros, served.wallMs),
     proxyMb: residentMbOf(proxy),
     serverMb: served.rssMb,
-    problem: ofClients ?? (share < MIN_SHARE ? 'snapshots or inputs missing' : undefined),
+    problem: clientsProblem(clientsBusyShare) ?? (share < MIN_SHARE ? 'snapshots or inputs missing' : undefined),
   }
 }
 

@@ -1,6 +1,6 @@
 /** Formats the published numbers and tables. */
 import { mean, round } from '../figures.ts'
-import { figure } from '../peers/markdown-table.ts'
+import { figure } from '../markdown-table.ts'
 
 export const NO_FIGURE = 'no figure'
 

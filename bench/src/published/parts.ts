@@ -47,9 +47,9 @@ const PARTS = {
   'shard-kills': { command: 'cores --starters football --only faults', full: '--kills 5', quick: '--kills 1' },
   failover: { command: 'failover', full: '--kills 6', quick: '--kills 2 --matches 3' },
   vanish: { command: 'failover --fault vanish', full: '--kills 3', quick: '--kills 1 --matches 3' },
-  restart: { command: 'restart --seconds 0', full: '--restarts 3', quick: '--restarts 1' },
-  resume: { command: 'resume', full: '--rooms 500', quick: '--rooms 3' },
-  handover: { command: 'handover --game idle --played 2', full: '--rooms 2000', quick: '--rooms 5' },
+  restart: { command: 'restart --only volume,overlap', full: '--restarts 3', quick: '--restarts 1' },
+  resume: { command: 'restart --only resume', full: '--rooms 500', quick: '--rooms 3' },
+  handover: { command: 'restart --only handover', full: '--rooms 2000', quick: '--rooms 5' },
   'load-ws': { command: 'load --hz 20', full: '--pairs 4', quick: '--quick --rooms 1 --pairs 1' },
   libraries: {
     command:

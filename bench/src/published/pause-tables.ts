@@ -94,8 +94,8 @@ export function restartTable(sources: Sources): string {
 }
 
 export function fullRestartTable(sources: Sources): string {
-  const [disk] = sources.outputs('resume')
-  const [database] = sources.outputs('handover')
+  const disk = sources.outputs('resume')[0]?.resume
+  const database = sources.outputs('handover')[0]?.handover
   const row = (part: 'resume' | 'handover', event: string, rooms = 0, back = 0, ...times: (number | undefined)[]) => {
     if (back < rooms) sources.leaveOut(part, event, [`only ${back} of ${rooms} rooms resumed`])
     return [event, ...[rooms || undefined, ...times].map((value) => numberText(back < rooms ? undefined : value))]

@@ -1,16 +1,14 @@
 import type { CardsResult } from '../cards/cards-tables.ts'
 import type { StarterResult } from '../cores/cores.ts'
 import type { FailoverResult } from '../failover/failover.ts'
+import type { Cores } from '../harness/core-placement.ts'
 import type { RoomCost } from '../interest/interest.ts'
 import type { DuelResult } from '../latency/duel/duel-table.ts'
-import type { Cores } from '../load/core-placement.ts'
 import type { LoadResult } from '../load/load.ts'
 import type { Standing } from '../peers/standings.ts'
 import type { WorkloadResult } from '../peers/workloads/run-workload.ts'
 import type { ProxyResult } from '../proxy/proxy.ts'
-import type { HandoverResult } from '../restart/handover.ts'
-import type { RestartPauses } from '../restart/restart.ts'
-import type { ResumeResult } from '../restart/resume.ts'
+import type { RestartResult } from '../restart/restart.ts'
 import type { CorrectionsRow } from './corrections-table.ts'
 import { PART_NAMES, type PartName, type Starter } from './parts.ts'
 import type { Results } from './results.ts'
@@ -22,9 +20,9 @@ interface Outputs extends Record<Starter | 'setups' | 'shard-kills', Partial<Rec
   duel: DuelResult
   failover: FailoverResult
   vanish: FailoverResult
-  restart: { pauses: RestartPauses }
-  resume: ResumeResult
-  handover: HandoverResult
+  restart: RestartResult
+  resume: RestartResult
+  handover: RestartResult
   'load-ws': LoadResult
   libraries: { players: number; cores: Cores; servers: readonly Standing[] }
   proxy: ProxyResult

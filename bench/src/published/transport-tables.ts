@@ -1,6 +1,6 @@
 /** What the WebSocket library and the TLS proxy cost. */
-import { coresText } from '../load/core-placement.ts'
-import { warmUpText } from '../load/warm-up.ts'
+import { coresText } from '../harness/core-placement.ts'
+import { warmUpText } from '../harness/warm-up.ts'
 import { problemOf, type Turn } from '../peers/measurement.ts'
 import type { ProxyRound } from '../proxy/proxy.ts'
 import { ratiosText, spreadOf, spreadText, tableText } from './cells.ts'

@@ -1,41 +1,26 @@
 /**
- * `npm run bench -- resume` measures how a server with `keepMatches` resumes many rooms, on real sockets and files.
- *   --starter strike   --rooms 500   --json
- *
  * Up to eight players with random inputs play one room. Its journal is copied `--rooms` times: once as a crash leaves it, with
  * about a second of ticks, and once as a deploy does. A server starts on the copies, and a client connects.
  * `ownRoomMs` is how long a player waits for a seat in the room whose journal is the last in the folder. That
  * includes the room's wait of 1.5 s for its earlier players, who do not return here.
  * `longestStallMs` is the longest time in which the process could answer nothing until all rooms are back.
  */
-import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, renameSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 import { join } from '@tickmesh/client'
-import type { InputSample, Shape } from '@tickmesh/shared'
 import { type ServeOptions, serve } from 'tickmesh/server'
 import { RestartJournals } from '../../../server/src/journal/restart-journals.ts'
-import { randomPlayer } from '../../../tickmesh/src/testing/random-player.ts'
 import { cpuMicros } from '../cpu-time.ts'
 import { round } from '../figures.ts'
-import { option, readOptions } from '../options.ts'
-import { figuresTable, finish, heading } from '../report.ts'
-import { loadStarter } from './starter.ts'
+import { figuresTable, heading } from '../report.ts'
+import type { Stage } from './stage.ts'
 
 /** A journal begins anew after about 5 s. */
 const PLAY_MS = 6_000
 
-export interface ResumeResult extends Record<'deploy' | 'crash', Record<'rooms' | 'ownRoomMs' | 'resumeMs', number>> {
-  readonly rooms: number
-}
-
-export async function run(args: readonly string[]): Promise<void> {
-  const { starter, rooms } = readOptions(args, {
-    starter: option.choice(['strike', 'crates'] as const),
-    rooms: option.number(500, 1, 5_000),
-  })
-  const { game, rules } = await loadStarter(starter)
-  const folder = mkdtempSync(`${tmpdir()}/tickmesh-resume-`)
+export async function measureResume(stage: Stage, rooms: number) {
+  const { folder, served } = stage
+  const { game, rules } = served
   const start = (name: string, log: NonNullable<ServeOptions['log']>) =>
     serve([{ game, rules }], {
       ...{ host: '127.0.0.1', port: 0, database: 'memory', development: false, limits: { maxBusyShare: 1 } },
@@ -76,31 +61,22 @@ export async function run(args: readonly string[]): Promise<void> {
     return figures
   }
 
-  try {
-    const server = await start('played', () => {})
-    const play = (seed: number) =>
-      join(game, server.url, {
-        link: 'websocket',
-        sample: randomPlayer(game, seed) as () => InputSample<Shape['inputs']>,
-      })
-    const players = await Promise.all(Array.from({ length: Math.min(8, game.maxPlayers - 1) }, (_, at) => play(at + 1)))
-    await wait(PLAY_MS)
-    const ids = [...(server.rooms.get('main')?.players.values() ?? [])].map(({ id }) => id)
-    cpSync(`${folder}/played`, `${folder}/crash`, {
-      recursive: true,
-      filter: (path) => !/(server|\.sock|\.new)$/.test(path),
-    })
-    await server.close()
-    renameSync(`${folder}/played`, `${folder}/deploy`)
-    for (const name of ['crash', 'deploy']) await multiply(`${folder}/${name}`, rooms, ids)
-    await Promise.all(players.map((player) => player.leave()))
-    heading(`${rooms} rooms of ${starter}`)
-    const figures = { deploy: await measure('deploy'), crash: await measure('crash') }
-    figuresTable(figures)
-    finish(args, { kind: 'resume', starter, ...({ rooms, ...figures } satisfies ResumeResult) })
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
+  const server = await start('played', () => {})
+  await stage.join(server.url, Math.min(8, game.maxPlayers - 1))
+  await wait(PLAY_MS)
+  const ids = [...(server.rooms.get('main')?.players.values() ?? [])].map(({ id }) => id)
+  cpSync(`${folder}/played`, `${folder}/crash`, {
+    recursive: true,
+    filter: (path) => !/(server|\.sock|\.new)$/.test(path),
+  })
+  await server.close()
+  renameSync(`${folder}/played`, `${folder}/deploy`)
+  for (const name of ['crash', 'deploy']) await multiply(`${folder}/${name}`, rooms, ids)
+  await stage.end()
+  heading(`${rooms} rooms from disk`)
+  const figures = { deploy: await measure('deploy'), crash: await measure('crash') }
+  figuresTable(figures)
+  return { rooms, ...figures }
 }
 
 /** A server refuses a player id that it has already, so each copy gets its own. */

@@ -1,7 +1,7 @@
 /** The figures of `npm run bench -- scale`, and their names. */
 
 /** `goal` applies to 100 shards. */
-export const FIGURES = {
+const FIGURES = {
   sentKBps: { name: 'a shard sends, kB/s', goal: 'at most 250' },
   cpuPercent: { name: 'its CPU, %', goal: 'at most 10' },
   matchmakerPercent: { name: 'CPU of the matchmaking shard, %', goal: 'at most 40' },
@@ -23,14 +23,13 @@ export const FIGURES = {
   crowdSeconds: { name: 'a crowd comes: all are seated, s', goal: 'at most 10' },
 } as const
 
-export type FigureName = keyof typeof FIGURES
+type FigureName = keyof typeof FIGURES
 export const FIGURE_NAMES = Object.keys(FIGURES) as FigureName[]
 
 /** A figure is NaN if what it times has not happened, and missing if it was not measured. */
 export type Figures = Partial<Record<FigureName, number>>
 
 export interface ScaleRun {
-  readonly build: string
   readonly shards: number
   readonly rooms: number
   readonly figures: Figures
@@ -38,8 +37,7 @@ export interface ScaleRun {
 
 /** A line for the heading, and one for each figure that was measured. */
 export function rowsOf(runs: readonly ScaleRun[]): string[][] {
-  const hasBuilds = runs.some(({ build }) => build !== runs[0]?.build)
-  const heads = runs.map(({ build, shards, rooms }) => `${shards} / ${rooms}${hasBuilds ? `, ${build}` : ''}`)
+  const heads = runs.map(({ shards, rooms }) => `${shards} / ${rooms}`)
   const rows = FIGURE_NAMES.filter((key) => runs.some(({ figures }) => key in figures)).map((key) => [
     FIGURES[key].name,
     ...runs.map(({ figures }) => textOf(figures[key])),

@@ -14,7 +14,7 @@ import {
   InputRing,
   SNAPSHOT,
 } from '@tickmesh/shared/internal'
-import { helloOf } from '../../../bench/src/load/player.ts'
+import { helloOf } from '../../../bench/src/harness/raw-player.ts'
 import { attackedGame } from './attacked-game.ts'
 
 const codec = new InputCodec(attackedGame)

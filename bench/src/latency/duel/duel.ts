@@ -27,9 +27,9 @@
  */
 import { loadavg } from 'node:os'
 import { startServerChild } from '../../child.ts'
+import { buildPeers } from '../../harness/build-peers.ts'
+import { peerVersion } from '../../harness/peers-folder.ts'
 import { option, readOptions, SEED } from '../../options.ts'
-import { buildPeers } from '../../peers/build-peers.ts'
-import { peerVersion } from '../../peers/peers-folder.ts'
 import { finish, heading, progress } from '../../report.ts'
 import { judgeTimers } from '../timer-lateness.ts'
 import { CONTENDERS, chooseNetworks, NETWORKS, readContenders } from './duel-plan.ts'

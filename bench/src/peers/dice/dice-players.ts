@@ -1,6 +1,7 @@
 /** The waiting players. Their rooms roll one after the other, evenly spread over the time between two rolls. */
+import { inBatches } from '../../harness/clients.ts'
 import { ActionMonitor } from '../workloads/action-monitor.ts'
-import { inBatches, type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
+import { type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
 import type { DiceClient, JoinTable } from './dice-client.ts'
 import { PLAYERS_PER_TABLE } from './dice-table.ts'
 
@@ -18,9 +19,8 @@ export async function startDicePlayers(setup: PlayersSetup, onEnd: (why: string)
     const watch = new ActionMonitor(PLAYERS_PER_TABLE)
     const clients: DiceClient[] = []
     for (let player = 0; player < PLAYERS_PER_TABLE; player++) {
-      const port = setup.ports[number % setup.ports.length] ?? 0
       const onRolls = (rolls: number) => watch.saw(player, rolls, performance.now())
-      clients.push(await joinTable({ port, room: roomId(setup, number), hz: setup.hz }, { onRolls, onEnd }))
+      clients.push(await joinTable({ port: setup.port, room: roomId(setup, number), hz: setup.hz }, { onRolls, onEnd }))
     }
     return { watch, clients }
   })

@@ -1,4 +1,4 @@
-/** The rules of the dice game on Tickmesh, with two ways to limit the time of a turn. */
+/** The rules of the dice game on Tickmesh. */
 import type { Room, Rules, Timer } from '@tickmesh/server'
 import type { Game, Shape } from '@tickmesh/shared'
 import type { makeDiceGame } from './dice-game.ts'
@@ -7,18 +7,13 @@ import { TURN_MS } from './dice-table.ts'
 type DiceShape = ReturnType<typeof makeDiceGame> extends Game<infer S extends Shape> ? S : never
 type DiceRoom = Room<DiceShape>
 
-/** All players of the bench come from one address. */
-export const DICE_LIMITS = { connectionsPerAddress: 100_000, maxConnections: 100_000, maxBusyShare: 1 }
-
-/** With `hasOnTick`, the rules look at the time in each tick. Otherwise they start a timer for each turn. */
-export function makeDiceRules(hz: number, hasOnTick: boolean): Rules<DiceShape> {
+export function makeDiceRules(hz: number): Rules<DiceShape> {
   const limits = new WeakMap<DiceRoom, Timer>()
 
   function passOn(room: DiceRoom): void {
     const seats = [...room.players.keys()].sort((a, b) => a - b)
     const turn = seats.find((seat) => seat > room.attributes.turn) ?? seats[0] ?? 0
     room.setAttributes({ turn, endTick: room.tick + (TURN_MS / 1000) * hz })
-    if (hasOnTick) return
     limits.get(room)?.cancel()
     limits.set(room, room.schedule('timeUp', TURN_MS))
   }
@@ -28,7 +23,7 @@ export function makeDiceRules(hz: number, hasOnTick: boolean): Rules<DiceShape> 
   }
 
   return {
-    ...(hasOnTick ? { onTick: passOnIfLate } : { timers: { timeUp: passOnIfLate } }),
+    timers: { timeUp: passOnIfLate },
     onJoin(room, { seat }) {
       if (room.attributes.turn === 0) room.setAttributes({ turn: seat, endTick: room.tick + 60 * hz })
     },

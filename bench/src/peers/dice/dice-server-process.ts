@@ -1,15 +1,10 @@
-/** The child process that runs the dice game on Tickmesh or by hand. It loads only the code of that server. */
-
-import { answerOrders } from '../../load/measured-process.ts'
-import type { ServerSetup } from '../../load/messages.ts'
-import { TickMeter } from '../../load/tick-meter.ts'
+/** The child process that runs the dice game on Tickmesh. */
+import { answerOrders } from '../../harness/measured-process.ts'
+import { serveTickmesh } from '../../harness/serve-tickmesh.ts'
+import type { ServerSetup } from '../../harness/server-setup.ts'
 import { setupFromParent } from '../../parent.ts'
+import { makeDiceGame } from './dice-game.ts'
+import { makeDiceRules } from './dice-rules.ts'
 
-const { kind, hz, transport, hasOnTick } = setupFromParent<ServerSetup & { hasOnTick?: true }>()
-const server =
-  kind === 'tickmesh'
-    ? (await import('./tickmesh-dice-server.ts')).start(hz, transport, hasOnTick === true)
-    : (await import('./hand-written-dice-server.ts')).start(transport)
-
-// The meter stays empty: a hook that counts ticks would keep the rooms awake.
-answerOrders(await server, new TickMeter(1000 / hz))
+const setup = setupFromParent<ServerSetup>()
+answerOrders(await serveTickmesh(makeDiceGame(setup.hz), makeDiceRules(setup.hz), setup))

@@ -1,4 +1,4 @@
-/** The dice game of the waiting players, for servers that keep it in an object. It imports no framework. */
+/** The dice game of the waiting players, for a server that keeps it in an object. It imports no framework. */
 
 export const PLAYERS_PER_TABLE = 4
 /** A player who does not roll for this long loses its turn. */
@@ -10,10 +10,6 @@ export interface DiceState {
   dice: number
   rolls: number
   readonly points: { [seat: number]: number }
-}
-
-function newDiceState(): DiceState {
-  return { turn: 0, dice: 0, rolls: 0, points: Array.from({ length: PLAYERS_PER_TABLE }, () => 0) }
 }
 
 export function passOn(state: Pick<DiceState, 'turn'>): void {
@@ -28,61 +24,4 @@ export function roll(state: DiceState, seat: number): boolean {
   state.rolls++
   passOn(state)
   return true
-}
-
-/** What a hand-written server sends. `seat` and `points` are those of the player who has rolled. */
-export interface DiceChange {
-  readonly turn: number
-  readonly dice: number
-  readonly rolls: number
-  readonly seat: number
-  readonly points: number
-}
-
-/** One room, with the time limit of its turns. It has no ticks. */
-export class DiceTable {
-  readonly state = newDiceState()
-  seats = 0
-  private readonly publish: (change: DiceChange) => void
-  private limit: NodeJS.Timeout | undefined
-
-  constructor(publish: (change: DiceChange) => void) {
-    this.publish = publish
-  }
-
-  roll(seat: number): void {
-    if (roll(this.state, seat)) this.beginTurn(seat)
-  }
-
-  private beginTurn(lastSeat: number): void {
-    const { turn, dice, rolls, points } = this.state
-    this.publish({ turn, dice, rolls, seat: lastSeat, points: points[lastSeat] ?? 0 })
-    clearTimeout(this.limit)
-    this.limit = setTimeout(() => {
-      passOn(this.state)
-      this.beginTurn(turn)
-    }, TURN_MS)
-  }
-}
-
-/** The rooms of a server. They never end, because a server of this workload lives for one measurement. */
-export class DiceTables {
-  private readonly tables = new Map<string, DiceTable>()
-  private readonly open: (room: string) => DiceTable
-
-  constructor(open: (room: string) => DiceTable) {
-    this.open = open
-  }
-
-  join(room: string): { table: DiceTable; seat: number } {
-    const table = this.tables.get(room) ?? this.open(room)
-    this.tables.set(room, table)
-    return { table, seat: table.seats++ }
-  }
-
-  counts(): { rooms: number; players: number } {
-    let players = 0
-    for (const { seats } of this.tables.values()) players += seats
-    return { rooms: this.tables.size, players }
-  }
 }

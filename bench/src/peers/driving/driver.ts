@@ -1,5 +1,5 @@
 /** A player of the load game whose hands follow the clock, so they do the same however often a client reads them. */
-import { InputGenerator } from '../../load/player.ts'
+import { InputGenerator } from '../../harness/raw-player.ts'
 import type { Input } from '../client.ts'
 import { AIM_STEPS } from '../movement-monitor.ts'
 
@@ -11,7 +11,6 @@ const OFTEN_TICKS = 91
 export class Driver {
   private readonly inputGenerator: InputGenerator
   private readonly hz: number
-  private readonly hasMouse: boolean
   private readonly startMs: number
   /** Undefined if the player dashes only by chance. */
   private readonly dashPhase: number | undefined
@@ -19,15 +18,11 @@ export class Driver {
   private dashes = 0
   private hasJustDashed = false
 
-  /**
-   * With a mouse, the aim turns all the time. Without one, the player aims where it drives. `dashesOften` gives a few
-   * players enough dashes to measure latency.
-   */
-  constructor(seed: number, hz: number, hasMouse: boolean, nowMs: number, dashesOften = false) {
+  /** The aim turns all the time. `dashesOften` gives a few players enough dashes to measure latency. */
+  constructor(seed: number, hz: number, nowMs: number, dashesOften = false) {
     this.dashPhase = dashesOften ? (seed * 37) % OFTEN_TICKS : undefined
     this.inputGenerator = new InputGenerator(seed, hz)
     this.hz = hz
-    this.hasMouse = hasMouse
     this.startMs = nowMs
   }
 
@@ -43,7 +38,7 @@ export class Driver {
     if (dash) this.dashes++
     this.hasJustDashed = dash
     const turns = ((ticks * AIM_STEPS_PER_TICK) / AIM_STEPS) % 1
-    const aim = this.hasMouse ? (turns - 0.5) * 2 * Math.PI : Math.atan2(inputGenerator.y, inputGenerator.x)
+    const aim = (turns - 0.5) * 2 * Math.PI
     return { x: inputGenerator.x, y: inputGenerator.y, aim, fire: inputGenerator.fire, dash }
   }
 }

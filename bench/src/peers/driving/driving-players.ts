@@ -1,10 +1,11 @@
-/** The players of the workloads 'defaults' and 'keyboard'. Each has a real client, and a timer of its own. */
+/** The players of the workload 'defaults'. Each has a real client, and a timer of its own. */
 import { setTimeout as wait } from 'node:timers/promises'
 import { roundTripMsOf } from '../../../../tickmesh/src/commands/bench/round-trips.ts'
+import { inBatches } from '../../harness/clients.ts'
 import { PLAYERS_PER_ROOM } from '../../load/load-game.ts'
 import type { Client, ClientUser, Connect, Input, Place } from '../client.ts'
 import { ActionMonitor } from '../workloads/action-monitor.ts'
-import { inBatches, type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
+import { type Players, type PlayersSetup, roomId } from '../workloads/players.ts'
 import { Driver, isNews } from './driver.ts'
 import { DEFAULT_RATES } from './rates.ts'
 
@@ -90,7 +91,7 @@ export async function startDrivingPlayers(setup: PlayersSetup, onEnd: (why: stri
     for (let index = 0; index < PLAYERS_PER_ROOM; index++) {
       const player = new DrivingPlayer(watch, index, onEnd)
       const place: Place = {
-        port: setup.ports[0] ?? 0,
+        port: setup.port,
         room: roomId(setup, number),
         hz,
         statesHz,
@@ -105,7 +106,7 @@ export async function startDrivingPlayers(setup: PlayersSetup, onEnd: (why: stri
   })
   const seats = rooms.flatMap((room) => room.seats)
   for (const [seed, { player, client }] of seats.entries()) {
-    const driver = new Driver(seed, hz, setup.workload === 'defaults', performance.now(), setup.pass === 'clients')
+    const driver = new Driver(seed, hz, performance.now(), setup.pass === 'clients')
     player.begin(client, driver, (seed * 0.618_034) % 1)
   }
   return {

@@ -1,15 +1,15 @@
 /** Turns the measurements of a workload into its result, and into a table in Markdown with Tickmesh's goals. */
 import { sum } from '../../figures.ts'
-import { type Cores, coresText } from '../../load/core-placement.ts'
-import { type WarmUp, warmUpText } from '../../load/warm-up.ts'
+import { type Cores, coresText } from '../../harness/core-placement.ts'
+import { type WarmUp, warmUpText } from '../../harness/warm-up.ts'
+import { type Column, checkText, figure, middle, tableOf } from '../../markdown-table.ts'
 import { type Spread, spreadOf, spreadText } from '../../published/cells.ts'
-import { type Column, checkText, figure, middle, tableOf } from '../markdown-table.ts'
 import type { Cost } from './cost.ts'
-import type { Entry } from './workload.ts'
+import type { Entry } from './workloads.ts'
 
 /** Each round has a measurement, or the reason why there is none. */
 export interface Measured {
-  readonly entry: Omit<Entry, 'start' | 'hz'>
+  readonly entry: Omit<Entry, 'server'>
   readonly rounds: (Cost | string)[]
   readonly warmUp?: WarmUp | undefined
   readonly clientsWarmUp?: WarmUp | undefined
@@ -37,7 +37,6 @@ export function costRowOf({ entry, rounds, warmUp, clientsWarmUp }: Measured, al
     warmUp,
     clientsWarmUp,
     serverMicros: middle(values('serverMicros'), 0),
-    idleMicros: middle(values('idleMicros'), 0),
     serverRatio: spreadOf(ratios('serverMicros')),
     serverGoal: entry.serverGoal ?? null,
     clientMicros: middle(values('clientMicros'), 0),
@@ -66,7 +65,7 @@ export type CostRow = ReturnType<typeof costRowOf>
 export function costTable(rows: readonly CostRow[], acts: string): string {
   const columns: Column<CostRow>[] = [
     ['server', ({ title }) => title],
-    ['server CPU, µs', (row) => figure(row.serverMicros, 0) + idleText(row)],
+    ['server CPU, µs', (row) => figure(row.serverMicros, 0)],
     ['against', (row) => row.against + (row.clientAgainst ? `; client: ${row.clientAgainst}` : '')],
     ['times', (row) => ratioText(row.serverRatio, row.serverGoal)],
     ['client CPU, µs', (row) => figure(row.clientMicros, 0)],
@@ -97,10 +96,6 @@ export function timingTable(rows: readonly CostRow[]): string {
 export function methodText(rows: readonly CostRow[], cores: Cores): string {
   const clients = rows.map(({ title, clientsWarmUp }) => ({ title: `the clients of ${title}`, warmUp: clientsWarmUp }))
   return `${warmUpText([...rows, ...clients])} ${coresText(cores)}`
-}
-
-function idleText({ idleMicros }: CostRow): string {
-  return idleMicros === null ? '' : ` (${figure(idleMicros, 0)} without rooms)`
 }
 
 function ratioText(ratio: Spread | undefined, goal: number | null): string {

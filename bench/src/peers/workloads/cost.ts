@@ -3,13 +3,14 @@
 import { clientsProblem, MAX_BUSY_SHARE } from '../../../../tickmesh/src/commands/bench/client-load.ts'
 import { ROUND_TRIPS_MS } from '../../../../tickmesh/src/commands/bench/round-trips.ts'
 import { percentile, sum } from '../../figures.ts'
+import type { ServerFigures } from '../../harness/measured-process.ts'
 import type { Timing } from '../client.ts'
 import { IN_TIME_MS, MIN_SHARE } from '../measurement.ts'
 import type { PlayersFigures, PlayersSetup } from './players.ts'
-import type { Served } from './servers.ts'
-import type { Workload } from './workload.ts'
+import type { Workload } from './workloads.ts'
 
 type Rules = Pick<Workload, 'playersPerRoom' | 'acts' | 'rates'>
+type Served = Pick<ServerFigures, 'wallMs' | 'cpuMicros' | 'clientTicks' | 'rssMb'>
 type Load = Pick<PlayersSetup, 'rooms' | 'rollMs' | 'pass' | 'link'>
 
 /** In a busier process, messages wait for other clients' work, and that counts as latency. */
@@ -18,7 +19,7 @@ const MAX_BUSY_SHARE_FOR_LATENCY = 0.5
 /** CPU times and bytes are for one player and one second. */
 export type Cost = ReturnType<typeof costOf>
 
-export function costOf(workload: Rules, load: Load, served: Served, played: PlayersFigures, idle?: Served) {
+export function costOf(workload: Rules, load: Load, served: Served, played: PlayersFigures) {
   const players = load.rooms * workload.playersPerRoom
   const each = (total: number, { wallMs }: { wallMs: number }) => total / players / (wallMs / 1000)
   const ageP99Ms = percentile(played.agesMs, 0.99)
@@ -43,8 +44,6 @@ export function costOf(workload: Rules, load: Load, served: Served, played: Play
 
   return {
     serverMicros: each(served.cpuMicros, served),
-    /** The part of `serverMicros` that a cluster also takes without any room. NaN for a single server. */
-    idleMicros: idle === undefined ? Number.NaN : each(idle.cpuMicros, idle),
     rssMb: served.rssMb,
     clientMicros: each(played.cpuMicros, played),
     clientsBusyPct: 100 * played.busyShare,
@@ -66,10 +65,10 @@ export function costOf(workload: Rules, load: Load, served: Served, played: Play
 
 /** Takes the server's figures from the pass at full load, and the clients' from their own pass. Both must be valid. */
 export function combinedCost(ofServer: Cost, ofClients: Cost): Cost {
-  const { serverMicros, idleMicros, rssMb, bytesDown, bytesUp } = ofServer
+  const { serverMicros, rssMb, bytesDown, bytesUp } = ofServer
   return {
     ...ofClients,
-    ...{ serverMicros, idleMicros, rssMb, bytesDown, bytesUp },
+    ...{ serverMicros, rssMb, bytesDown, bytesUp },
     actsSeen: ofServer.actsSeen + ofClients.actsSeen,
     actsUnseen: ofServer.actsUnseen + ofClients.actsUnseen,
     problem: ofServer.problem ?? ofClients.problem,

@@ -1,109 +1,106 @@
-/** The two schedules by which servers get their players. An error of one server is its result, and stops no other. */
-import { turnOrder } from '../../load/turn-order.ts'
-import { type WarmUp, warmSeveral } from '../../load/warm-up.ts'
-import { problemText } from '../../problem-text.ts'
-import { progress } from '../../report.ts'
-import type { Cost } from './cost.ts'
-import type { Pass } from './players.ts'
-import type { Party, RunningEntry } from './running-entry.ts'
+/** How the servers of a workload get their players. */
+import type { BenchServer } from '../../harness/bench-server.ts'
+import { ClientCrowd } from '../../harness/client-crowd.ts'
+import type { CorePlacement } from '../../harness/core-placement.ts'
+import { inTurns, type Rounds, sideBySide } from '../../harness/rounds.ts'
+import { settle, warmUp } from '../../harness/warm-up.ts'
+import { type Cost, costOf } from './cost.ts'
+import type { Pass, PlayersPlan } from './players.ts'
+import type { PlayersProcess } from './players-process.ts'
+import type { Entry, Workload } from './workloads.ts'
+
+export interface Pace {
+  readonly rooms: number
+  readonly rounds: number
+  readonly rollMs: number
+  /** Undefined means: until the compiler rests. */
+  readonly warmUpSeconds: number | undefined
+  /** The least time that players play on a warm server before they are measured. */
+  readonly settleMs: number
+  readonly measureMs: number
+}
+
+export type Started = Entry & { readonly running: Promise<BenchServer> }
 
 /** More would fill over half of two slow cores, and delay each other's messages. */
 const MAX_SIDE_BY_SIDE = 4
 
-export interface Entrant {
-  readonly id: string
-  /** Rejected if the server could not start. */
-  readonly running: Promise<RunningEntry>
-}
+let usedRooms = 0
 
-export interface Passed {
-  warmUp?: WarmUp
-  /** Each round has a measurement, or the reason why there is none. */
-  readonly rounds: (Cost | string)[]
-}
-
-/** For the full load: one server plays at a time, and gets new players and rooms in each round. */
-export async function inTurns(entrants: readonly Entrant[], rooms: number, rounds: number): Promise<Passed[]> {
-  const all = entrants.map((entrant) => ({ ...entrant, passed: { rounds: [] } as Passed }))
-  async function withParty<Result>({ running }: Entrant, use: (party: Party) => Promise<Result>): Promise<Result> {
-    const party = await (await running).join('server', rooms)
-    return use(party).finally(party.leave)
+/** Starts a crowd in new rooms. */
+async function crowdAt({ running, link }: Started, workload: Workload, pace: Pace, pass: Pass) {
+  const server = await running
+  const { rooms, rollMs } = pace
+  const plan: PlayersPlan = {
+    workload: workload.id,
+    pass,
+    rooms,
+    firstRoom: usedRooms,
+    hz: workload.game.hz,
+    link,
+    rollMs,
   }
-  const failures = new Map<string, string>()
-  await warmSeveral(all, async (one) => {
-    const warmed = await withParty(one, (party) => party.warmUp()).catch(problemText)
-    if (typeof warmed === 'string') failures.set(one.id, warmed)
-    else one.passed.warmUp = warmed
-    reportWarmUp(one.id, warmed)
-  })
-  for (let round = 0; round < rounds; round++) {
-    progress(`round ${round + 1} of ${rounds}`)
-    for (const one of turnOrder(all, round)) {
-      const cost =
-        failures.get(one.id) ?? (await withParty(one, (party) => party.settle().then(party.measure)).catch(problemText))
-      one.passed.rounds.push(cost)
-      reportCost(one.id, cost)
-    }
+  usedRooms += rooms
+  const crowd = new ClientCrowd<PlayersProcess>(server, plan)
+  const codeBytes = pass === 'clients' ? () => crowd.child.ask('codeBytes') : server.codeBytes
+  return {
+    server,
+    crowd,
+    warmUp: () => warmUp(codeBytes, pace.warmUpSeconds),
+    settle: () => crowd.child.ask('calmDown').then(() => settle(codeBytes, pace.settleMs)),
+    async measure(): Promise<Cost> {
+      const { served, played } = await server.measure(crowd, pace.measureMs)
+      return costOf(workload, plan, served, played)
+    },
   }
-  return all.map(({ passed }) => passed)
 }
 
-/** For light loads: the servers of a group play at the same time, and keep their players for all rounds. */
-export async function inGroups(
-  entrants: readonly Entrant[],
-  pass: Pass,
-  rooms: number,
-  rounds: number,
-): Promise<Passed[]> {
-  const groups = Math.ceil(entrants.length / MAX_SIDE_BY_SIDE)
-  const passed: Passed[] = []
+type Party = Awaited<ReturnType<typeof crowdAt>>
+
+/** For the full load: one server plays at a time, and gets new players in each round. */
+export function fullLoad(all: readonly Started[], workload: Workload, pace: Pace, placement: CorePlacement) {
+  async function play<Result>(started: Started, use: (party: Party) => Promise<Result>): Promise<Result> {
+    const party = await crowdAt(started, workload, pace, 'server')
+    return party.server.play(party.crowd, () => use(party))
+  }
+  const entrants = all.map((started) => ({
+    id: started.id,
+    describe,
+    warmUp: () => play(started, (party) => party.warmUp()),
+    measure: () =>
+      play(started, (party) => {
+        placement.placeServer(party.server.pid)
+        placement.placePlayers(party.crowd.child.pid)
+        return party.settle().then(party.measure)
+      }),
+  }))
+  return inTurns(entrants, pace.rounds)
+}
+
+/** For a light load: the servers of a group play at the same time, and keep their players for all rounds. */
+export async function lightLoad(all: readonly Started[], workload: Workload, pace: Pace, pass: Pass) {
+  const groups = Math.ceil(all.length / MAX_SIDE_BY_SIDE)
+  const passed: Rounds<Cost>[] = []
   for (let group = 0; group < groups; group++) {
-    const members = entrants.filter((_, at) => at % groups === group)
-    for (const [at, one] of (await sideBySide(members, pass, rooms, rounds)).entries())
-      passed[group + at * groups] = one
+    const members = []
+    for (const started of all.filter((_, at) => at % groups === group)) {
+      const party = crowdAt(started, workload, pace, pass)
+      const joined = party.then(({ crowd }) => crowd.join()).then(() => party)
+      await Promise.allSettled([joined])
+      members.push({
+        id: started.id,
+        describe,
+        warmUp: () => joined.then((own) => own.warmUp().finally(own.settle)),
+        measure: () => joined.then((own) => own.measure()),
+        leave: () => party.then(({ crowd }) => crowd.leave()),
+      })
+    }
+    for (const [at, one] of (await sideBySide(members, pace.rounds)).entries()) passed[group + at * groups] = one
+    await Promise.allSettled(members.map(({ leave }) => leave()))
   }
   return passed
 }
 
-async function sideBySide(entrants: readonly Entrant[], pass: Pass, rooms: number, rounds: number): Promise<Passed[]> {
-  const all: { id: string; party: Promise<Party>; passed: Passed }[] = []
-  try {
-    for (const { id, running } of entrants) {
-      const party = running.then((entry) => entry.join(pass, rooms))
-      await Promise.allSettled([party])
-      all.push({ id, party, passed: { rounds: [] } })
-    }
-    const failures = new Map<string, string>()
-    const warming = all.map(async ({ id, party, passed }) => {
-      const warmed = await party.then((joined) => joined.warmUp().finally(joined.settle)).catch(problemText)
-      if (typeof warmed === 'string') failures.set(id, warmed)
-      else passed.warmUp = warmed
-      reportWarmUp(id, warmed)
-    })
-    await Promise.all(warming)
-    for (let round = 0; round < rounds; round++) {
-      progress(`round ${round + 1} of ${rounds}, side by side`)
-      const measuring = all.map(async ({ id, party, passed }) => {
-        const cost = failures.get(id) ?? (await party.then((joined) => joined.measure()).catch(problemText))
-        passed.rounds.push(cost)
-        reportCost(id, cost)
-      })
-      await Promise.all(measuring)
-    }
-    return all.map(({ passed }) => passed)
-  } finally {
-    await Promise.allSettled(all.map(async ({ party }) => (await party).leave()))
-  }
-}
-
-function reportWarmUp(id: string, warmed: WarmUp | string): void {
-  progress(`${id.padEnd(18)} ${typeof warmed === 'string' ? warmed : `warm-up ${warmed.seconds} s, ${warmed.end}`}`)
-}
-
-function reportCost(id: string, cost: Cost | string): void {
-  const line =
-    typeof cost === 'string'
-      ? cost
-      : `server ${cost.serverMicros.toFixed(0)} µs  client ${cost.clientMicros.toFixed(0)} µs  age ${cost.ageP50Ms.toFixed(0)} and ${cost.ageP99Ms.toFixed(0)} ms  clients busy ${cost.clientsBusyPct.toFixed(0)} %  ${cost.problem ?? ''}`
-  progress(`${id.padEnd(18)} ${line}`)
+function describe(cost: Cost): string {
+  return `server ${cost.serverMicros.toFixed(0)} µs  client ${cost.clientMicros.toFixed(0)} µs  age ${cost.ageP50Ms.toFixed(0)} and ${cost.ageP99Ms.toFixed(0)} ms  clients busy ${cost.clientsBusyPct.toFixed(0)} %  ${cost.problem ?? ''}`
 }

@@ -1,12 +1,11 @@
 /** The child process with the real clients of one framework. It measures its own CPU time and its sockets. */
 
-import { subscribe } from 'node:diagnostics_channel'
-import type { Socket } from 'node:net'
 import { setTimeout as wait } from 'node:timers/promises'
 import { busyMeter } from '../../../../tickmesh/src/commands/bench/client-load.ts'
 import { cpuMicros } from '../../cpu-time.ts'
 import { grown, sum } from '../../figures.ts'
-import { codeBytes } from '../../load/compiled-code.ts'
+import { countSockets } from '../../harness/clients.ts'
+import { codeBytes } from '../../harness/compiled-code.ts'
 import { answerParent, setupFromParent } from '../../parent.ts'
 import { startDicePlayers } from '../dice/dice-players.ts'
 import { startDrivingPlayers } from '../driving/driving-players.ts'
@@ -19,9 +18,7 @@ const LEAVE_MS = 150
 
 const setup = setupFromParent<PlayersSetup>()
 
-// Node counts the bytes of each socket anyway, so this is the same for all clients, and costs them nothing.
-const sockets: Socket[] = []
-subscribe('net.client.socket', (message) => sockets.push((message as { socket: Socket }).socket))
+const sockets = countSockets()
 
 let failure: string | undefined
 const start = setup.workload === 'waiting' ? startDicePlayers : startDrivingPlayers
@@ -32,15 +29,11 @@ const players = await start(setup, (why) => {
 const timings = () => players.timings?.() ?? []
 const onWebRtc = () => players.onWebRtc?.() ?? 0
 
-const tcpBytes = (name: 'bytesRead' | 'bytesWritten') =>
-  setup.link === 'webrtc' ? Number.NaN : sum(sockets.map((socket) => socket[name]))
-
 function totals() {
   return {
-    wallMs: performance.now(),
+    ...sockets(),
+    ...(setup.link === 'webrtc' && { bytesDown: Number.NaN, bytesUp: Number.NaN }),
     cpuMicros: cpuMicros(),
-    bytesDown: tcpBytes('bytesRead'),
-    bytesUp: tcpBytes('bytesWritten'),
     states: sum(players.watches.map(({ states }) => states)),
     lateInputs: sum(timings().map(({ lateInputs }) => lateInputs)),
   }
@@ -69,7 +62,6 @@ let timingsAtStart = timings()
 let onWebRtcAtStart = 0
 let busyShare = busyMeter()
 const calls = answerParent({
-  joined: () => {},
   codeBytes,
   calmDown: () => players.calmDown?.(),
   start() {

@@ -1,8 +1,9 @@
-/** What the bench and its process of real clients agree on, and functions that fill the rooms. */
+/** What the bench and its process of real clients agree on. */
+import type { ClientsSetup } from '../../harness/clients.ts'
 import type { Timing } from '../client.ts'
 import type { ActionMonitor, SeenActs } from './action-monitor.ts'
 
-export type WorkloadId = 'waiting' | 'defaults' | 'keyboard'
+export type WorkloadId = 'waiting' | 'defaults'
 
 /**
  * What a group of players measures. `server`: the full load, with different round trips. `clients`: their own CPU time and
@@ -10,16 +11,13 @@ export type WorkloadId = 'waiting' | 'defaults' | 'keyboard'
  */
 export type Pass = 'server' | 'clients' | 'both'
 
-/** Passed to the process as JSON. */
-export interface PlayersSetup {
+export type PlayersSetup = PlayersPlan & ClientsSetup
+
+export interface PlayersPlan {
   readonly workload: WorkloadId
   readonly pass: Pass
-  /** The URL of the compiled module with the framework's client. */
-  readonly client: string
-  /** A cluster has one port for each shard. */
-  readonly ports: readonly number[]
   readonly rooms: number
-  /** Earlier players of this server have used the rooms with lower numbers. */
+  /** Earlier players have used the rooms with lower numbers. */
   readonly firstRoom: number
   readonly hz: number
   readonly link: 'webrtc' | undefined
@@ -55,22 +53,6 @@ export interface PlayersFigures extends SeenActs {
   readonly failure: string | undefined
 }
 
-const ROOMS_AT_ONCE = 4
-
 export function roomId({ firstRoom }: PlayersSetup, number: number): string {
   return `room-${firstRoom + number}`
-}
-
-/** Fills a few rooms at a time, so that no server refuses the players as too many at once. */
-export async function inBatches<Room>(
-  rooms: number,
-  fill: (number: number) => Promise<Room>,
-  atOnce = ROOMS_AT_ONCE,
-): Promise<Room[]> {
-  const filled: Room[] = []
-  while (filled.length < rooms) {
-    const length = Math.min(atOnce, rooms - filled.length)
-    filled.push(...(await Promise.all(Array.from({ length }, (_, index) => fill(filled.length + index)))))
-  }
-  return filled
 }

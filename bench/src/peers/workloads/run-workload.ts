@@ -1,13 +1,13 @@
 /**
  * Runs one workload on the chosen servers, and prints its table.
  *
- *   waiting              --rooms 75   --seconds 15   --roll-seconds 3
- *   defaults, keyboard   --rooms 8    --seconds 10   --servers-only   --cores apart | shared | any
- *   all                  --rounds 1   --only a,b   --warm-up N (seconds)   --quick (4 s of warm-up, and shorter rounds)
+ *   waiting    --rooms 75   --seconds 15   --roll-seconds 3
+ *   defaults   --rooms 8    --seconds 10   --servers-only   --cores apart | shared | any
+ *   both       --rounds 1   --only a,b   --warm-up N (seconds)   --quick (4 s of warm-up, and shorter rounds)
  *
- * Each server is compiled, stays up for the whole run, and warms up until its compiler rests (`load/warm-up.ts`). Its
+ * Each server stays up for the whole run, and warms up until its compiler rests (`harness/warm-up.ts`). Its
  * clients share another process, and reach it over loopback.
- * `defaults` and `keyboard` make two passes. The first measures the server and the bytes, with all rooms. Tickmesh's
+ * `defaults` makes two passes. The first measures the server and the bytes, with all rooms. Tickmesh's
  * clients have different round trips there. The servers take turns, and each round has new players, who first play for
  * 3 to 11 s, until the compiler rests again. The second pass, which `--servers-only` leaves out, measures the clients and the age of dashes, with two rooms on
  * loopback, whose players dash five times as often. That load is light, as is `waiting`, so up to four servers
@@ -23,18 +23,16 @@
  *   may be busy for 95 % of the time, or for half of it while it measures ages.
  */
 
-import { buildBench } from '../../load/build-servers.ts'
-import { CORES, CorePlacement, type Cores } from '../../load/core-placement.ts'
-import { WARM_UP } from '../../load/warm-up.ts'
+import { CORES, CorePlacement, type Cores } from '../../harness/core-placement.ts'
+import { type Rounds, withServers } from '../../harness/rounds.ts'
+import { WARM_UP } from '../../harness/warm-up.ts'
+import { machineText } from '../../markdown-table.ts'
 import { option, readOptions } from '../../options.ts'
 import { finish, heading } from '../../report.ts'
-import { buildPeers } from '../build-peers.ts'
-import { machineText } from '../markdown-table.ts'
-import { combinedCost, serverCostOnly } from './cost.ts'
+import { type Cost, combinedCost, serverCostOnly } from './cost.ts'
 import { type CostRow, costRowOf, costTable, type Measured, methodText, timingTable } from './cost-table.ts'
-import { type Entrant, inGroups, inTurns, type Passed } from './passes.ts'
-import { type Pace, startEntry } from './running-entry.ts'
-import type { Builds, Workload } from './workload.ts'
+import { fullLoad, lightLoad, type Pace } from './passes.ts'
+import type { Workload } from './workloads.ts'
 
 export interface WorkloadResult extends Pace {
   readonly cores: Cores
@@ -44,22 +42,6 @@ export interface WorkloadResult extends Pace {
   readonly timedPlayers: number
   readonly machine: string
   readonly servers: readonly CostRow[]
-}
-
-const OUR_PROGRAMS = [
-  'workloads/players-process',
-  '../load/server-process',
-  'tickmesh-client',
-  'hand-written-client',
-  'dice/dice-server-process',
-  'dice/dice-shard-process',
-  'dice/tickmesh-dice-client',
-  'dice/hand-written-dice-client',
-]
-
-function buildsOnFirstUse(): Builds {
-  let peers: Promise<URL> | undefined
-  return { ours: () => buildBench('peers', OUR_PROGRAMS), peers: () => (peers ??= buildPeers()) }
 }
 
 export async function runWorkload(workload: Workload, args: readonly string[]): Promise<void> {
@@ -78,6 +60,7 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
   const warmUpSeconds = given.warmUp ?? (given.quick ? 4 : undefined)
   const pace: Pace = {
     rooms: Math.floor(given.rooms),
+    rounds,
     rollMs: 1000 * given.rollSeconds,
     warmUpSeconds,
     settleMs: 1000 * Math.min(workload.settleSeconds, warmUpSeconds ?? Number.POSITIVE_INFINITY),
@@ -88,23 +71,15 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
   const timedRooms = given.serversOnly ? 0 : Math.min(pace.rooms, workload.clientRooms ?? pace.rooms)
   const timedPlayers = timedRooms * workload.playersPerRoom
   heading(`Peers: ${players} ${workload.title}, in rooms of ${workload.playersPerRoom}`)
-  const builds = buildsOnFirstUse()
   const hasOnePass = workload.clientRooms === undefined
   const placement = new CorePlacement(hasOnePass ? 'any' : given.cores)
-  const entrants: Entrant[] = []
-  let passed: Omit<Measured, 'entry'>[]
-  try {
-    for (const entry of entries) {
-      const running = startEntry(workload, entry, pace, builds, placement)
-      await Promise.allSettled([running])
-      entrants.push({ id: entry.id, running })
-    }
-    passed = hasOnePass
-      ? await inGroups(entrants, 'both', pace.rooms, rounds)
-      : await bothPasses(entrants, pace.rooms, timedRooms, rounds)
-  } finally {
-    await Promise.allSettled(entrants.map(async ({ running }) => (await running).stop()))
-  }
+  const passed = await withServers(workload.game, entries, async (started) => {
+    if (hasOnePass) return lightLoad(started, workload, pace, 'both')
+    const ofServers = await fullLoad(started, workload, pace, placement)
+    const ofClients =
+      timedRooms > 0 ? await lightLoad(started, workload, { ...pace, rooms: timedRooms }, 'clients') : []
+    return combined(ofServers, ofClients)
+  })
   const measured = entries.map((entry, at): Measured => ({ entry, rounds: [], ...passed[at] }))
   const servers = measured.map((one) => costRowOf(one, measured))
   const [machine, { cores }] = [machineText(), placement]
@@ -118,9 +93,7 @@ export async function runWorkload(workload: Workload, args: readonly string[]): 
   finish(args, { ...about, servers } satisfies WorkloadResult)
 }
 
-async function bothPasses(entrants: readonly Entrant[], rooms: number, timedRooms: number, rounds: number) {
-  const ofServers = await inTurns(entrants, rooms, rounds)
-  const ofClients: Passed[] = timedRooms > 0 ? await inGroups(entrants, 'clients', timedRooms, rounds) : []
+function combined(ofServers: readonly Rounds<Cost>[], ofClients: readonly Rounds<Cost>[]) {
   return ofServers.map(({ warmUp, rounds: costs }, at) => ({
     warmUp,
     clientsWarmUp: ofClients[at]?.warmUp,

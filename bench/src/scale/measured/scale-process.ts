@@ -1,4 +1,4 @@
-/** Measures one size of cluster. This folder also runs on the sources of the last release, so it may use only what both have. */
+/** Measures one size of cluster. */
 import { answerParent } from '../../parent.ts'
 import { measureDeath, measureJoin, measureUpdate } from './changes.ts'
 import { Fleet } from './fleet.ts'
