@@ -370,7 +370,6 @@ export {
   diffStates,
   diffViews,
   type SharedDifferences,
-  withWholeLists,
 } from './wire/messages/diff-attributes.ts'
 export {
   isLobbyAttributes,

@@ -30,12 +30,11 @@ export function startMine(folder: string, flags: readonly string[], pays = true)
   return startBuilt(folder, source, flags)
 }
 
-/** `root` has the sources of Tickmesh. */
-export function startBuilt(folder: string, source: string, flags: readonly string[], root = ROOT) {
+export function startBuilt(folder: string, source: string, flags: readonly string[]) {
   for (const part of ['server', 'page']) mkdirSync(join(folder, 'dist', part), { recursive: true })
   writeFileSync(join(folder, 'dist/page/index.html'), '<!doctype html>')
   writeFileSync(join(folder, 'dist/server/game.mjs'), source)
-  const command = [join(root, 'tickmesh/src/cli/main.ts'), 'start', '--keep-matches', '--host=127.0.0.1', '--port=0']
+  const command = [join(ROOT, 'tickmesh/src/cli/main.ts'), 'start', '--keep-matches', '--host=127.0.0.1', '--port=0']
   const env = { ...process.env, NODE_ENV: 'production', TICKMESH_TRUST_LOOPBACK: 'true' }
   const child = spawn(process.execPath, [...FOR_LIGHT_LOAD, ...command, ...flags], { cwd: folder, env })
   const closed = once(child, 'close')

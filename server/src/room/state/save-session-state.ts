@@ -22,7 +22,7 @@ export interface NotedRun {
   readonly acceptedTick?: number | undefined
   /** The tick of the last confirmed save, or at which the room began. Matches that 0.7.0 or earlier stored lack it. */
   readonly savedTick?: number | undefined
-  /** Only in matches that 0.8.0 stored or runs. If it is there, it replaces `known`, which is then empty. */
+  /** Only in matches that 0.8.0 stored. If it is there, it replaces `known`, which is then empty. */
   readonly knownWithOutbox?: readonly string[] | undefined
 }
 

@@ -169,21 +169,3 @@ function gapAt(before: List, from: number, after: List, at: number): readonly [r
   }
   return [0, 0]
 }
-
-/**
- * Returns the same change for a reader that cannot patch a list, and needs each changed one whole. `after` is the result of
- * the patch. If the patch is inside no list, it is returned itself.
- */
-export function withWholeLists(patch: AttributePatch, after: Values): AttributePatch {
-  const built = new PatchBuilder()
-  let isSame = true
-  for (const [key, inner] of Object.entries(patch.in ?? {})) {
-    const value = after[key]
-    if (isObject(value)) built.inside[key] = withWholeLists(inner, value)
-    else built.set[key] = value as Plain
-    isSame &&= built.inside[key] === inner
-  }
-  built.unset = patch.unset ?? []
-  Object.assign(built.set, patch.set)
-  return isSame ? patch : (built.patch ?? patch)
-}

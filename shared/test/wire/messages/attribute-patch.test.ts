@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { rounds, searchRounds, searchSeed } from '../../../../scripts/rigs/rounds.ts'
 import { applyPatch, isAttributePatch } from '../../../src/wire/messages/attribute-patch.ts'
 import { decodeControl, encodeControl } from '../../../src/wire/messages/control-codec.ts'
-import { diffAttributes, withWholeLists } from '../../../src/wire/messages/diff-attributes.ts'
+import { diffAttributes } from '../../../src/wire/messages/diff-attributes.ts'
 import { copyPlain } from '../../../src/wire/messages/plain-data.ts'
 import { seeded } from '../seeded.ts'
 import { mutated, strangeValue } from './plain-fuzz.ts'
@@ -127,7 +127,7 @@ test('a list that has changed for the most part is sent whole', () => {
   for (const top of [[], TOP.toReversed()]) expect(diffAttributes({ top: TOP }, { top })).toEqual({ set: { top } })
 })
 
-test('a patch turns any list into any other, also for a reader that needs whole lists', async () => {
+test('a patch turns any list into any other', async () => {
   const item = fc.oneof(fc.nat(2), fc.record({ n: fc.nat(2), in: fc.array(fc.nat(1), { maxLength: 3 }) }))
   const splices = fc.array(fc.tuple(fc.nat(40), fc.nat(3), fc.array(item, { maxLength: 3 })), { maxLength: 4 })
   await fc.assert(
@@ -136,12 +136,8 @@ test('a patch turns any list into any other, also for a reader that needs whole 
       const edited = edits.reduce((now, [at, count, added]) => now.toSpliced(at, count, ...added), list)
       const after = copyPlain({ a: { list: edited } }) as Data
       const patch = diffAttributes(before, after) ?? {}
-      const whole = withWholeLists(patch, after)
-      expect(whole.in?.a?.in).toBeUndefined()
-      for (const one of [patch, whole]) {
-        const target = copyPlain(before) as Data
-        expect([applyPatch(target, one), target]).toEqual([true, after])
-      }
+      const target = copyPlain(before) as Data
+      expect([applyPatch(target, patch), target]).toEqual([true, after])
     }),
     { numRuns: searchRounds(300, 2_000, 100_000), seed: searchSeed(1) },
   )
