@@ -87,7 +87,7 @@ export function coinRules(
 }
 
 /** Each gives the other its oldest coin. */
-export function swapCoins(a: Purse, b: Purse): void {
+function swapCoins(a: Purse, b: Purse): void {
   const given = a.coins.splice(0, 1)
   a.coins.push(...b.coins.splice(0, 1))
   b.coins.push(...given)

@@ -54,7 +54,7 @@ export const stairs = (count: number, run: number, rise: number) =>
   merged(...Array.from({ length: count }, (_, n) => box([n * run, 0, -2], [count * run, (n + 1) * rise, 2])))
 
 /** One of the things that are hard to walk among, at the origin. Most of them have no thickness. */
-export function obstacle(random: SeededRandom): LevelMesh {
+function obstacle(random: SeededRandom): LevelMesh {
   const size = (max: number) => 0.05 + random.next() * max
   const [a, b, c] = [size(4), size(3), size(4)]
   const fence = quad([0, 0, 0], [a, 0, 0], [a, b, 0], [0, b, 0])
