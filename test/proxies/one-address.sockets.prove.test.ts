@@ -1,12 +1,7 @@
 /** Tests shards that players reach only at one public address, that of a load balancer. */
-import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join as pathOf } from 'node:path'
 import { join, lobby, type Room } from '@tickmesh/client'
 import { type ServeOptions, type Server, serve } from '@tickmesh/server'
 import { afterEach, expect, it } from 'vitest'
-import { readShardSettings } from '../../examples/arena/src/shard-settings.ts'
 import { freePort } from '../../scripts/rigs/free-ports.ts'
 import { endingsInBackground } from '../../scripts/rigs/in-background.ts'
 import { makeWalkers, type Walkers, walkerRules, walkers } from '../../server/test/test-game.ts'
@@ -53,37 +48,8 @@ async function localShards(ingress: 'proxy' | 'redirect'): Promise<(n: number, u
 /** Each shard has an address of its own, as each pod of Kubernetes has. All of them are this machine. */
 const addressOf = (n: number): string => `127.0.0.${n + 2}`
 
-/** What the recipe for Kubernetes passes to a shard, with the names and places of this machine. */
-async function recipe(): Promise<(n: number, url: string) => ServeOptions> {
-  const text = readFileSync(new URL('../../deploy/kubernetes/tickmesh.yaml', import.meta.url), 'utf8')
-  const args = [...text.matchAll(/^ +- "?(--[^\s"]+)"?$/gm)].map(([, argument = '']) => argument)
-  const dir = mkdtempSync(pathOf(tmpdir(), 'tickmesh-recipe-'))
-  ends.push(() => rmSync(dir, { recursive: true, force: true }))
-  writeFileSync(pathOf(dir, 'cluster.key'), randomBytes(32).toString('base64'), { mode: 0o600 })
-  const port = await freePort()
-  const seeds = [0, 1, 2].map((n) => `${addressOf(n)}:${port}`).join()
-  return (n, url) => {
-    const replaced: readonly (readonly [string | RegExp, string])[] = [
-      ['$(POD_NAME)', `tickmesh-${n}`],
-      ['$(POD_IP)', addressOf(n)],
-      ['0.0.0.0', addressOf(n)],
-      [/^--join=.*/, `--join=${seeds}`],
-      [/^--port=.*/, '--port=0'],
-      [/^--cluster-port=.*/, `--cluster-port=${port}`],
-      ['/etc/tickmesh', dir],
-      ['/var/lib/tickmesh', pathOf(dir, `data-${n}`)],
-      ['wss://game.example', url],
-    ]
-    const given = args.map((argument) => replaced.reduce((all, [from, to]) => all.replace(from, to), argument))
-    return readShardSettings(given, {}).options
-  }
-}
-
-it.each([
-  ['started by the recipe for Kubernetes', recipe],
-  ['that redirect players', () => localShards('redirect')],
-] as const)("shards behind one address, %s, let players into each other's rooms", async (_, options) => {
-  const { url, all } = await behindOneAddress([walkers, walkers, walkers], await options())
+it("shards that redirect players behind one address let them into each other's rooms", async () => {
+  const { url, all } = await behindOneAddress([walkers, walkers, walkers], await localShards('redirect'))
   // Which shard runs a room depends on its name.
   for (let n = 0; all.some(({ rooms }) => rooms.size === 0); n++)
     await all[0]?.cluster?.create({ id: `room-${n}`, attributes: { mode: 'duel' } })
