@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
 import { deploymentsOf } from './deployment.ts'
 import { SHARDS } from './documented-set-ups.ts'
-import { GOLD } from './vault.ts'
+import { GOLD, game } from './vault.ts'
 
 const ACCOUNTS = ['ann', 'bob', 'cem', 'dee', 'poor', 'cursed']
 const VISITS = 3

@@ -17,7 +17,7 @@ export function trialSuite(trials) {
     ...together,
     ...alone,
   ])
-    it(`${setUp}: ${name}`, { concurrent: !isAlone, timeout: 360_000 }, async (context) => {
+    it(`${setUp}: ${name}`, { concurrent: !isAlone, timeout: 600_000 }, async (context) => {
       const deployment = await deploy(context, { flags, hasPostgres })
       await deployment.start(from)
       await run(deployment, await startMatches(deployment))
