@@ -163,18 +163,17 @@ describe('anonymous users', () => {
 })
 
 describe('the issuers of the database', () => {
-  async function open(logins: LoginProvider[], read: () => Promise<string[] | undefined>) {
+  async function open(logins: LoginProvider[], read: () => Promise<string[]>) {
     const lines: string[] = []
     return { ...(await setUpLogins(logins, ({ message }) => void lines.push(message), DEFAULT_LIMITS)(read)), lines }
   }
   const [a, b] = [believing('a'), believing('b')]
 
-  it.each<[LoginProvider[], string[] | undefined, string[]]>([
+  it.each<[LoginProvider[], string[], string[]]>([
     [[a, b], ['a'], []],
     [[{ ...b, storedAs: 'a' }], ['a'], []],
     [[{ ...b, ignoredIssuers: ['a'] }], ['a'], []],
     [[b], ['a', 'b'], ['lacks the issuer "a"']],
-    [[b], undefined, ['schema is too old']],
   ])('let %j start with %j', async (logins, stored, warnings) => {
     expect((await open(logins, async () => stored)).lines).toEqual(
       warnings.map((text) => expect.stringContaining(text)),

@@ -26,7 +26,7 @@ export async function connect(where: string): Promise<Player> {
   onTestFinished(() => backend.close())
   return playerOf(
     askerOf(() => ({
-      ask: (name, given, done) => backend.handle({ id: 1, name, given }, done as (outcome: Outcome) => void),
+      ask: (name, given, done) => backend.handle({ name, given }, done as (outcome: Outcome) => void),
     })),
   )
 }
