@@ -81,9 +81,9 @@ function optionsIn(mode: string): TestUserConfig {
   }
 }
 
-export default defineConfig(({ mode }) => {
-  const leftOut = LEFT_OUT[mode]
-  if (leftOut === undefined) throw new Error(`There is no mode "${mode}". Use ${Object.keys(LEFT_OUT).join(', ')}.`)
+export default defineConfig((asked) => {
+  // Other tools, such as knip, read this file in modes of their own.
+  const mode = asked.mode in LEFT_OUT ? asked.mode : 'test'
   if (mode === 'search') {
     process.env.SEARCH_SEED ??= String(randomInt(1e9))
     process.stdout.write(`To repeat this search, set SEARCH_SEED=${process.env.SEARCH_SEED}.\n`)
@@ -99,7 +99,7 @@ export default defineConfig(({ mode }) => {
       exclude: [
         '**/{node_modules,dist,test-output}/**',
         'lib/**',
-        ...leftOut,
+        ...(LEFT_OUT[mode] ?? []),
         ...kinds.slice(0, at).flatMap(([, { include }]) => include),
       ],
     },
