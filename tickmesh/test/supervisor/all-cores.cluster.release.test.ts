@@ -133,7 +133,9 @@ it('the doctor finds these shards behind the public URL, and a second server lea
   const beside = await startMachine(project, '--shards=1')
   expect((await beside.play('main')).attributes.greeting).not.toBe(attributes.greeting)
   expect(beside.command.text()).toContain('another server uses it')
-  command.process.kill('SIGTERM')
-  expect(await command.exited).toBe(0)
+  for (const { process, exited } of [command, beside.command]) {
+    process.kill('SIGTERM')
+    expect(await exited).toBe(0)
+  }
   expect(readdirSync(`${project.folder}/dist`)).toEqual(['page', 'server'])
 })
