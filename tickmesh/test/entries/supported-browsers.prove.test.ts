@@ -24,5 +24,6 @@ it("the console, the bench's report and the starters' pages use only what the su
   writeFileSync(unchecked('tsconfig.json'), JSON.stringify(config))
   const tsc = [`${root}node_modules/typescript/bin/tsc`, '--checkers', '1']
   const { stdout } = spawnSync(process.execPath, tsc, { cwd: unchecked(''), encoding: 'utf8' })
-  expect(stdout.trim().split('\n')).toEqual([expect.stringMatching(/^too-new\.ts.*withResolvers/)])
+  // With this `lib`, some types of the server become an implicit `any` (TS70…).
+  expect(stdout.match(/^.*error TS(?!70\d\d).*/gm)).toEqual([expect.stringMatching(/^too-new\.ts.*withResolvers/)])
 })
