@@ -1,10 +1,11 @@
-/** A call that throws has changed nothing. transactions.prove.test.ts searches longer. */
+/** A call that throws has changed nothing. */
 import { readFileSync } from 'node:fs'
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
 import { expectUndone } from './expect-undone.ts'
 import { IN_RULES, IN_STEPS, IN_WORLD, READ_ONLY } from './operations.ts'
-import { ALL_KINDS, everything, kindOf, OTHER_RULES, scenarios } from './scenario.ts'
+import { ALL_KINDS, type Call, everything, kindOf, OTHER_RULES, type Scenario, scenarios } from './scenario.ts'
 
 /** `npm run check` keeps this list equal to the sources. The client's `Room` comes before the server's. */
 const PUBLIC_NAMES = readFileSync(new URL('../../scripts/checks/public-names.txt', import.meta.url), 'utf8').split('\n')
@@ -29,17 +30,29 @@ describe('the property knows the whole API', () => {
 })
 
 describe('a call that throws has changed nothing', () => {
-  for (const kind of ALL_KINDS)
-    it(`after every operation, in ${kind}`, async () => {
-      const { failures, succeeded } = await expectUndone(everything(kind))
-      expect(failures.size).toBe(1)
-      // Some operations need a player, or are refused in such a call.
-      expect(succeeded.size).toBeGreaterThan(50)
-    })
+  it.each(ALL_KINDS)('after every operation, in %s', async (kind) => {
+    const { failures, succeeded } = await expectUndone(everything(kind))
+    expect(failures.size).toBe(1)
+    // Some operations need a player, or are refused in such a call.
+    expect(succeeded.size).toBeGreaterThan(50)
+  })
+
+  const SETTINGS: readonly Partial<Scenario>[] = [
+    { hasInterest: true },
+    { development: true, room: 'persistent' },
+    { room: 'ranked' },
+  ]
+
+  // The kinds take turns in the settings.
+  it.each(ALL_KINDS)('in another setting, and in a later stretch if %s can have one', async (kind) => {
+    const scenario = { ...everything(kind), ...SETTINGS[ALL_KINDS.indexOf(kind) % SETTINGS.length] }
+    const later = scenario.calls.map((call): Call => ({ ...call, stretches: [[['Room.emit', 1]], ...call.stretches] }))
+    await expectUndone(kindOf(kind).isNeverAsync ? scenario : { ...scenario, calls: later })
+  })
 
   it('at any point of any sequence of calls', () =>
     fc.assert(
       fc.property(scenarios, async (scenario) => void (await expectUndone(scenario))),
-      { seed: 1, numRuns: 4, endOnFailure: true },
+      { seed: searchSeed(2), numRuns: searchRounds(50, 50, 5_000) },
     ))
 })
