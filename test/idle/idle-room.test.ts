@@ -1,6 +1,6 @@
 import { NetError } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
+import { rounds, searchRounds } from '../../scripts/rigs/rounds.ts'
 import { retryDelayMs } from '../../server/src/room/effects/retry-delay.ts'
 import { tableWith } from './table-game.ts'
 
@@ -164,7 +164,7 @@ describe('a resting player', () => {
     // With losses, the mean of fewer presses is too uncertain.
     const hops = path === LOSSY ? 60 : rounds(15, 60)
     // With losses, the difference of the two means still varies by about 4 ms from seed to seed.
-    const seeds = path === LOSSY ? rounds(4, 12) : 1
+    const seeds = path === LOSSY ? searchRounds(4, 4, 12) : 1
     const meanMs = [0, 0]
     for (let run = 0; run < 2 * seeds; run++) {
       const more = run % 2 === 0 ? {} : { rests: false }

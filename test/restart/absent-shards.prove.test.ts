@@ -1,5 +1,4 @@
-/** A shard dies with the only copy of a match whose pot has the gold of a character. In virtual time. */
-import { defineCharacter, defineGame, request } from 'tickmesh'
+/** A shard dies with the only copy of a match whose chest has the gold of a character. In virtual time. */
 import { expect, it, onTestFinished } from 'vitest'
 import { forgetShard } from '../../server/src/database/forget-shard.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
@@ -8,37 +7,19 @@ import { MatchHistory } from '../../server/src/journal/match-history.ts'
 import { RestartedShard } from '../../server/test/cluster/hosting/restart-rig.ts'
 import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 import { askerOf } from '../stores/store-suite.ts'
+import { goldGame } from './gold-game.ts'
 
-const bag = defineCharacter({ initial: { gold: 100 } })
-const game = defineGame({
-  id: 'pot',
-  tickRate: 10,
-  input: {},
-  entities: {},
-  attributes: { room: { pot: 0 } },
-  messages: { toServer: { bet: request({}) } },
-})
-
-/** Ann has bet twice, and only her first bet is saved. Then her shard and its standby lose the match, except on disk. */
+/** Ann has stashed two coins, and only the first is saved. Then her shard and its standby lose the match, except on disk. */
 async function loseShard() {
   let cluster: SpectatedCluster<never> | undefined
   let ids = 0
   const host = { nowMs: () => cluster?.nowMs ?? 0, drawId: () => `run-${++ids}` }
   const store = new SqliteStore((await loadSqlite())(':memory:'), host)
   onTestFinished(() => store.close())
-  const paid = new Map()
-  const rules = {
-    character: bag,
-    messages: {
-      bet(room, player) {
-        bag.change(player, (own) => void Object.assign(own, { gold: own.gold - 10 }))
-        room.attributes.pot += 10
-      },
-    },
+  const { game, rules, booked } = goldGame({
     onRestore: (room) => room.close(),
-    onDispose: (room) => room.effect('pay', room.attributes.pot),
-    effects: { pay: ({ id, data }) => void paid.set(id, data) },
-  }
+    onDispose: (room) => room.effect('deposit', room.attributes.chest),
+  })
   const version = { game, rules, store, holders: 0, rebalance: false, hosting: () => ({ history: new MatchHistory() }) }
   cluster = new SpectatedCluster(game, [version, version, version])
   const listing = () => {
@@ -47,9 +28,9 @@ async function loseShard() {
   }
   listing()
   const ann = await cluster.join({ auth: 'ann' })
-  await cluster.until(ann.request('bet', {}))
+  await cluster.until(ann.request('stash', {}))
   await cluster.run(3_000)
-  await cluster.until(ann.request('bet', {}))
+  await cluster.until(ann.request('stash', {}))
   const { owner } = cluster
   const keyframe = owner.server.host.runner.roomNamed('main').backup.keyframe()
   const epoch = owner.rooms.epochOf('main')
@@ -59,7 +40,7 @@ async function loseShard() {
   return {
     ...asker,
     name: owner.name,
-    paid,
+    booked,
     take: async () => (await (await asker.room()).take('ann', 15_000)).kind,
     async bootAgain(hasDisk: boolean) {
       const late = new RestartedShard(cluster.rig, owner.name, 0, version)
@@ -71,10 +52,10 @@ async function loseShard() {
 }
 
 it('a match keeps its characters while its shard is absent, and then saves and pays out', async () => {
-  const { take, bootAgain, paid, saved } = await loseShard()
-  expect([await take(), await saved('ann')]).toEqual(['busy', '{"gold":90}'])
+  const { take, bootAgain, booked, saved } = await loseShard()
+  expect([await take(), await saved('ann')]).toEqual(['busy', '{"gold":99}'])
   await bootAgain(true)
-  expect([await saved('ann'), [...paid.values()], await take()]).toEqual(['{"gold":80}', [20], 'taken'])
+  expect([await saved('ann'), booked(), await take()]).toEqual(['{"gold":98}', [2], 'taken'])
 })
 
 it('a shard that returns with an empty disk frees them', async () => {

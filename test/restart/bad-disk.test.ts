@@ -1,9 +1,9 @@
 /** Nothing is confirmed beyond a journal that could still resume, and a stop uses its host's time. In virtual time. */
 import { describe, expect, it } from 'vitest'
-import { marketRig } from './market-rig.ts'
+import { ALL_PAID, annPlays } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
-const SOLD = { swords: 4, gold: 10 }
+const SOLD = { gold: 90 }
 
 /** The fault is `hung`, `full` or `read-only`. A hung disk finishes its renames when it heals. */
 async function onBadDisk(fault) {
@@ -19,8 +19,8 @@ async function onBadDisk(fault) {
       return calls.rename(...given)
     },
   })
-  const market = await marketRig({ wrapDisk })
-  const { rig, first, ann } = market
+  const gold = await annPlays({ wrapDisk })
+  const { rig, first, ann } = gold
   rig.beforeWrite = (_server, what) => {
     if (disk.fault === 'read-only' || (disk.fault === 'full' && what.startsWith('write'))) throw new Error(disk.fault)
   }
@@ -30,13 +30,9 @@ async function onBadDisk(fault) {
   }
   disk.fault = fault
   await rig.run(8_000, () => first.journals.unsaved > 0)
-  const answers = []
-  ann.client.request('sell', {}, { timeoutMs: 120_000 }).then(
-    (answer) => answers.push(answer),
-    ({ code }) => answers.push(code),
-  )
+  const answers = ann.begin('sell')
   await rig.run(2_000)
-  return { ...market, disk, heal, answers }
+  return { ...gold, disk, heal, answers }
 }
 
 /** These check players' connections, whatever made the output wait. Each runs on half of the disks at a commit. */
@@ -54,7 +50,7 @@ describe.each([
     expect([answers, booked(), first.journals.unsaved]).toEqual([[], [], 1])
     heal()
     await rig.run(2_000)
-    expect([answers, booked(), first.journals.unsaved]).toEqual([[SOLD], ['sword'], 0])
+    expect([answers, booked(), first.journals.unsaved]).toEqual([['answered'], [10], 0])
     expect(rig.events().filter((name) => name.startsWith('journal'))).toEqual([event, 'journal-saved'])
   })
 
@@ -64,36 +60,36 @@ describe.each([
     heal()
     start()
     await rig.run(8_000)
-    expect([answers, await ann.ask('look'), booked()]).toEqual([[SOLD], SOLD, ['sword']])
+    expect([answers, await ann.ask('look'), booked()]).toEqual([['answered'], SOLD, [10]])
   })
+})
 
-  it('a minute disconnects no player, and leaves no backlog', LONG, async () => {
-    const { rig, first, ann, disk, answers, heal } = await onBadDisk(fault)
-    await rig.run(60_000)
-    disk.opened = 0
-    heal()
-    await rig.run(2_000)
-    expect([answers, ann.closed, first.host.stats.resumes]).toEqual([[SOLD], undefined, 0])
-    expect(disk.opened).toBeLessThan(3)
-  })
+it.each(['hung', 'full'])('a minute on a %s disk disconnects no player, and leaves no backlog', LONG, async (fault) => {
+  const { rig, first, ann, disk, answers, heal } = await onBadDisk(fault)
+  await rig.run(60_000)
+  disk.opened = 0
+  heal()
+  await rig.run(2_000)
+  expect([answers, ann.closed, first.host.stats.resumes]).toEqual([['answered'], undefined, 0])
+  expect(disk.opened).toBeLessThan(3)
+})
 
-  it('a player who reconnects meanwhile keeps the seat', LONG, async () => {
-    const { rig, first, ann, answers, heal } = await onBadDisk(fault)
-    first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
-    await rig.run(45_000)
-    heal()
-    await rig.run(8_000)
-    expect([answers, ann.closed]).toEqual([[SOLD], undefined])
-  })
+it('a player who reconnects while answers wait keeps the seat', LONG, async () => {
+  const { rig, first, ann, answers, heal } = await onBadDisk('read-only')
+  first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
+  await rig.run(45_000)
+  heal()
+  await rig.run(8_000)
+  expect([answers, ann.closed]).toEqual([['answered'], undefined])
+})
 
-  it('a join waits, and one that times out leaves no seat taken', LONG, async () => {
-    const { rig, first, enter, heal } = await onBadDisk(fault)
-    await expect(enter('bob')).rejects.toMatchObject({ code: 'TIMED_OUT' })
-    rig.time.at(rig.time.now() + 2_000, heal)
-    await enter('eve')
-    await enter('bob')
-    expect(first.host.stats.players).toBe(3)
-  })
+it('a join waits for the disk, and one that times out leaves no seat taken', LONG, async () => {
+  const { rig, first, enter, heal } = await onBadDisk('hung')
+  await expect(enter('bob')).rejects.toMatchObject({ code: 'TIMED_OUT' })
+  rig.time.at(rig.time.now() + 2_000, heal)
+  await enter('eve')
+  await enter('bob')
+  expect(first.host.stats.players).toBe(3)
 })
 
 it('the payouts of an ended match outlast a disk that is full for eleven minutes', LONG, async () => {
@@ -103,7 +99,7 @@ it('the payouts of an ended match outlast a disk that is full for eleven minutes
   expect(booked()).toEqual([])
   heal()
   await rig.run(3_000)
-  expect(booked()).toEqual(['10 gold', 'result', 'sword'])
+  expect(booked()).toEqual(ALL_PAID)
 })
 
 it('no room opens while 256 ended ones wait for the disk', LONG, async () => {
@@ -144,7 +140,7 @@ it('a stop on a full disk fails without waiting, because the earlier journal can
 })
 
 it('a match whose journal 0.8.0 has emptied on a full disk does not resume, and its player keeps the last save', async () => {
-  const { rig, first, start, ann, saved } = await marketRig()
+  const { rig, first, start, ann, saved } = await annPlays()
   await ann.ask('sell')
   await first.stop()
   const wrapDisk = (disk) => {
@@ -159,5 +155,5 @@ it('a match whose journal 0.8.0 has emptied on a full disk does not resume, and 
     false,
   ])
   await rig.run(16_000)
-  expect(await saved()).toEqual(SOLD)
+  expect(await saved()).toBe(90)
 })

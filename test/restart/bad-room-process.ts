@@ -21,7 +21,6 @@ const server = await serve(
     rests: false,
     effects: {
       async pay({ room }) {
-        at('an effect', room)
         await new Promise(setImmediate)
         at('an async effect', room)
         await new Promise((resolve) => setTimeout(resolve, 200))

@@ -1,4 +1,4 @@
-/** A room that hangs or crashes a real process with `keepMatches` takes only itself down. */
+/** A room that hangs or crashes a real process with `keepMatches` takes only itself down. The survival table has the plain cases. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -7,7 +7,6 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
-import { rounds } from '../../scripts/rigs/rounds.ts'
 import { FOR_LIGHT_LOAD } from '../../scripts/rigs/source-flags.ts'
 import { parseServerFile } from '../../server/src/journal/crash-count-file.ts'
 
@@ -35,31 +34,23 @@ function machine() {
   }
 }
 
-async function expectEndsAlone(fault, crashes) {
+it.each(['rejects', 'throws later'])('a room whose tick %s ends alone after crash 2', async (fault) => {
   const { start } = machine()
-  for (let crash = 0; crash < crashes; crash++) expect(await start('onTick', fault).ended).toBe(1)
+  for (let crash = 0; crash < 2; crash++) expect(await start('onTick', fault).ended).toBe(1)
   const { text } = start()
   await soon(text).toContain('2 of 2 matches')
   expect(text().match(/^room-failed .*/gm)).toEqual([
     expect.stringMatching(/^room-failed bad .* ends from its last good tick/),
   ])
-}
+})
 
-it('a room whose tick exits ends alone after crash 1', () => expectEndsAlone('exits', 1))
-
-it.each(['rejects', 'throws later'])('a room whose tick %s ends alone after crash 2', (fault) =>
-  expectEndsAlone(fault, 2),
-)
-
-// In CI, blame.test.ts checks this in virtual time.
-if (rounds(0, 1) > 0)
-  it('an effect that exits after an await is parked after crash 2, and its match resumes', async () => {
-    const { start } = machine()
-    for (let crash = 0; crash < 2; crash++) expect(await start('an async effect', 'exits').ended).toBe(1)
-    const { text } = start('an async effect', 'exits')
-    await soon(text).toMatch(/effect-parked bad .*crashed the server/)
-    expect(text()).toContain('2 of 2 matches')
-  })
+it('an effect that exits after an await is parked after crash 2, and its match resumes', async () => {
+  const { start } = machine()
+  for (let crash = 0; crash < 2; crash++) expect(await start('an async effect', 'exits').ended).toBe(1)
+  const { text } = start('an async effect', 'exits')
+  await soon(text).toMatch(/effect-parked bad .*crashed the server/)
+  expect(text()).toContain('2 of 2 matches')
+})
 
 it('an error outside the rooms is blamed on none', async () => {
   const { start, blamed } = machine()
@@ -67,7 +58,7 @@ it('an error outside the rooms is blamed on none', async () => {
   expect(blamed()).toBeUndefined()
 })
 
-it.each(['onTick', 'onCreate', 'an async onJoin'])('a room is blamed at its first hang in %s', async (place) => {
+it.each(['onCreate', 'an async onJoin'])('a room is blamed at its first hang in %s', async (place) => {
   const { start, blamed } = machine()
   start(place, 'hangs')
   await soon(blamed).toBe('bad')
@@ -90,8 +81,12 @@ it.skipIf(!hasNamespaces).each(['hang', 'deadline'])('the first process of a con
   expect([await ended, text()]).toEqual([1, expect.stringContaining('the process is killed')])
 })
 
-it.each([true, false])('ops.hangMs ends a server whose join hangs, with keepMatches: %s', async (keepMatches) => {
-  const { ended, text } = machine().start('onJoin', 'hangs', JSON.stringify({ keepMatches, ops: { hangMs: 4_000 } }))
+it('ops.hangMs ends a server whose join hangs, also without keepMatches', async () => {
+  const { ended, text } = machine().start(
+    'onJoin',
+    'hangs',
+    JSON.stringify({ keepMatches: false, ops: { hangMs: 4_000 } }),
+  )
   expect([await ended, text()]).toEqual(['SIGKILL', expect.stringContaining('blocked for 4 s')])
 })
 

@@ -46,7 +46,6 @@ if (process.send !== undefined && process.env.BAD_SHARD !== undefined) {
       effects: {
         async poison({ data: outboxAtMs }) {
           if (place === 'the outbox' && Date.now() < Number(outboxAtMs)) throw new Error('the backend is down')
-          at('an effect')
           await new Promise((resolve) => setTimeout(resolve, 200))
           at('an async effect')
           at('the outbox')

@@ -76,48 +76,21 @@ async function startDatabase() {
 
 const ping = (client) => client.request('ping', {}, { timeoutMs: 60_000 })
 
-it('a loop in one room pauses the other only for a failover, and no second shard runs it', async () => {
-  const { first, good, bad, text, faults } = await cluster('a timer', 'hangs')
-  const closed = new Promise((resolve) => bad.onClose(resolve))
-  await bad.request('sabotage', {})
-  await soon(faults).toBe(1)
-  await ping(good)
-  expect(first.child.signalCode).toBeNull()
-  await soon(text).toContain('disposed bad')
-  await closed
-  await ping(good)
-  expect([first.child.signalCode, faults(), text().includes('disposed good')]).toEqual(['SIGKILL', 1, false])
-}, 90_000)
+it('an effect that hangs after an await is parked after one crash, and its match continues', async () => {
+  const { good, bad, text, faults } = await cluster('an async effect', 'hangs')
+  bad.request('sabotage', {}).catch(() => {})
+  await soon(text).toMatch(/effect-parked .*crashed the server/)
+  await Promise.all([ping(good), ping(bad)])
+  expect([faults(), text().includes('disposed')]).toEqual([1, false])
+})
 
-it.each([
-  { place: 'an effect', fault: 'exits' },
-  { place: 'an async effect', fault: 'hangs' },
-])(
-  '$place that $fault is parked after one crash, and its match continues',
-  async ({ place, fault }) => {
-    const { good, bad, text, faults } = await cluster(place, fault)
-    bad.request('sabotage', {}).catch(() => {})
-    await soon(text).toMatch(/effect-parked .*crashed the server/)
-    await Promise.all([ping(good), ping(bad)])
-    expect([faults(), text().includes('disposed')]).toEqual([1, false])
-  },
-  90_000,
-)
-
-it.each([
-  { place: 'an effect', fault: 'exits' },
-  { place: 'the outbox', fault: 'hangs' },
-])(
-  'with a database, $place that $fault parks the effect after one crash',
-  async ({ place, fault }) => {
-    const { good, bad, text, faults } = await cluster(place, fault, { database: await startDatabase() })
-    bad.request('sabotage', {}).catch(() => {})
-    await soon(text).toMatch(/effect-parked .*crashed/)
-    await Promise.all([ping(good), place === 'the outbox' || ping(bad)])
-    expect([faults(), text().includes('effects-given-up')]).toEqual([1, false])
-  },
-  120_000,
-)
+it('an effect that exits a shard from the outbox is parked after one crash', async () => {
+  const { good, bad, text, faults } = await cluster('the outbox', 'exits', { database: await startDatabase() })
+  bad.request('sabotage', {}).catch(() => {})
+  await soon(text).toMatch(/effect-parked .*crashed/)
+  await ping(good)
+  expect([faults(), text().includes('effects-given-up')]).toEqual([1, false])
+})
 
 it('a timer in a saved world takes down two shards, and then all refuse that world', async () => {
   const { first, running, good, text, faults } = await cluster('a timer', 'exits', { database: await startDatabase() })

@@ -3,7 +3,6 @@ import { defineCharacter, defineGame, int, request } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { culpritOf, refusalMsOf, strikesIn } from '../../server/src/store/row-blame.ts'
 import { hostsRig } from './hosts-rig.ts'
-import { NoCoins } from './market-rig.ts'
 
 const MINUTE_MS = 60_000
 const gameOf = (fields, step) =>
@@ -17,7 +16,7 @@ const gameOf = (fields, step) =>
 
 /** Ann has planted something bad in the room, and left. From then on, the code of `place` exits the process when it meets that. */
 async function planted(place, room = 'town') {
-  const rig = hostsRig({ census: new NoCoins(1) })
+  const rig = hostsRig()
   const state = { crashes: 0, isBuggy: false, server: undefined }
   const meets = (where, isBad) => {
     if (where !== place || !isBad || !state.isBuggy || !state.server.isAlive) return

@@ -1,83 +1,12 @@
 /** What a tick leaves out after a throw, with journals, crashes and persistent rooms. In virtual time. */
 import { joinOver } from '@tickmesh/client'
-import { button, defineGame, entityRef, int, press } from 'tickmesh'
-import { describe, expect, it } from 'vitest'
+import { assert, describe, expect, it } from 'vitest'
 import { FrozenLink } from '../netcode/frozen-link.ts'
-import { hostsRig } from './hosts-rig.ts'
-import { NoCoins } from './market-rig.ts'
+import { BAD_COMMAND, BAD_STEP, faultyMatch } from './faulty-steps.ts'
 
 const LONG = { tags: ['long'] }
-const [BAD_STEP, BAD_COMMAND] = [8, 9]
-const mistake = () => {
-  throw new Error('a mistake')
-}
-
-/** A hero pays in its step for what a command delivers. Clients predict the payment, and do not throw. */
-function shopGame(bugs) {
-  const hero = {
-    fields: { gold: int(0, 99), items: int(0, 99), age: int(0, 9_999) },
-    step(one, { buy, dig }, ctx) {
-      one.age++
-      if (buy) one.gold--
-      if (!ctx.predicting && (dig || buy?.item === BAD_STEP)) mistake()
-      if (buy) ctx.command('deliver', { to: one.id, item: buy.item })
-    },
-  }
-  const monster = {
-    max: 64,
-    fields: { age: int(0, 9_999), breaksAt: int(0, 9_999), after: int(0, 9_999) },
-    step(one) {
-      if (++one.age === one.breaksAt) mistake()
-      one.after++
-    },
-  }
-  return defineGame({
-    ...{ id: 'shop', tickRate: 10, entities: { hero, monster } },
-    input: { buy: press({ item: int(0, 9) }), dig: button() },
-    commands: { deliver: { to: entityRef(), item: int(0, 9) } },
-    step: () => bugs.gameStep?.(),
-  })
-}
-
-async function shop({ lasting = false, ...options } = {}) {
-  const rig = hostsRig({ census: new NoCoins(1) })
-  const bugs = {}
-  const game = shopGame(bugs)
-  const rules = {
-    lasting,
-    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, gold: 50 }),
-    onTick: (room) => bugs.onTick?.(room),
-    commands: { deliver: (room, { to, item }) => (item === BAD_COMMAND ? mistake() : room.find(to).items++) },
-  }
-  const start = () => rig.start({ game, rules, rewindsRooms: true, codeHash: 'good', ...options })
-  async function enter(name, room = 'main') {
-    const player = { held: { dig: false } }
-    player.client = await rig.join(name, room, game, { sample: () => player.held })
-    player.client.onClose(({ code }) => Object.assign(player, { closed: code }))
-    player.client.onFrame((view) => {
-      const { gold, items } = view.hero.ownedBy(player.client.seat) ?? {}
-      player.shown = { gold, items }
-    })
-    player.buy = (item, ms = 1_000) => {
-      player.client.press('buy', { item })
-      return rig.run(ms)
-    }
-    return player
-  }
-  start()
-  const [ann, bob] = [await enter('ann'), await enter('bob')]
-  await rig.run(500)
-  const room = () => rig.route().host.rooms.get('main')
-  const core = rig.route().host.runner.roomNamed('main')
-  /** Counts the throws of the first room, which none of them may replace. */
-  const throws = () => (rig.events().includes('room-failed') ? 'a new room' : core.parts.hooks.failures.count)
-  async function crash() {
-    rig.route().kill()
-    start()
-    await rig.run(3_000)
-  }
-  return { rig, game, enter, ann, bob, bugs, room, throws, crash }
-}
+/** A client without a display draws only after its ticks, so it must not go idle. */
+const shop = (rules = {}) => faultyMatch({ rules: { rests: false, ...rules } })
 
 describe('a press', () => {
   it.each([
@@ -87,9 +16,8 @@ describe('a press', () => {
     const { rig, room, ann, bob, throws, crash } = await shop()
     bob.client.press('buy', { item: 1 })
     await ann.buy(item)
-    const errors = rig.lines.filter(({ level }) => level === 'error')
     const player = room().players.get(ann.client.seat).id
-    expect([ann.shown, errors]).toMatchObject([
+    expect([ann.shown, rig.errors()]).toMatchObject([
       { gold: 50, items: 0 },
       [{ message: expect.stringContaining(name), player }],
     ])
@@ -146,10 +74,10 @@ describe('a step', () => {
 
   it("that is left out counts its player's presses as refused, once each", async () => {
     const { rig, room, ann, bob, throws } = await shop()
-    ann.held = { dig: true }
+    ann.held.dig = true
     // After the fifth throw, the hero waits for 1.6 s.
     await rig.run(3_000, () => throws() === 5)
-    ann.held = { dig: false }
+    ann.held.dig = false
     await rig.run(500)
     bob.client.press('buy', { item: 1 })
     await ann.buy(1, 2_500)
@@ -180,9 +108,9 @@ describe('a step', () => {
 
   it('that throws for a held button removes no player, and runs again once the button is released', LONG, async () => {
     const { rig, ann, bob } = await shop()
-    ann.held = { dig: true }
+    ann.held.dig = true
     await rig.run(30_000)
-    ann.held = { dig: false }
+    ann.held.dig = false
     await rig.run(11_000)
     await ann.buy(1)
     expect([ann.closed, bob.closed, ann.shown]).toEqual([undefined, undefined, { gold: 49, items: 1 }])
@@ -214,15 +142,15 @@ describe('code of the whole room', () => {
     bugs.onTick = (room) => {
       const roll = room.random()
       unlucky ??= roll
-      if (roll === unlucky) mistake()
+      assert(roll !== unlucky)
     }
     await rig.run(2_000)
     expect(throws()).toBe(1)
   })
 
-  it.each(['onTick', 'gameStep'])('does not end the match if it always throws: %s', LONG, async (place) => {
+  it.each(['onTick', 'step'])('does not end the match if it always throws: %s', LONG, async (place) => {
     const { rig, bob, bugs, throws } = await shop()
-    bugs[place] = () => rig.route().host.runner.roomNamed('main')?.match.inTick && mistake()
+    bugs.always.add(place)
     await rig.run(10_000)
     await bob.buy(1)
     expect([bob.closed, bob.shown, throws()]).toEqual([undefined, { gold: 49, items: 1 }, 7])

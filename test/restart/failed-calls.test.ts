@@ -1,7 +1,7 @@
 /** What an operator learns of a call that was undone: its log line, its metrics and its crash file. In virtual time. */
 import { describe, expect, it } from 'vitest'
 import { CrashReplay } from '../../server/src/dev/crash-replay.ts'
-import { throwingRig } from './throwing-rig.ts'
+import { BAD_COMMAND, BAD_STEP, faultyMatch } from './faulty-steps.ts'
 
 const LONG = { tags: ['long'] }
 const always = (name) => (scene) => scene.bugs.always.add(name)
@@ -14,18 +14,18 @@ const THROWS = [
   ['rules.onLeave', 'hook-failed', (scene) => void (always('onLeave')(scene) && scene.ann.client.leave())],
   ['rules.onTick', 'hook-failed', always('onTick')],
   ['rules.timers.bomb', 'hook-failed', ({ ann }) => ann.client.send('plant', {})],
-  ['rules.commands.deliver', 'hook-failed', ({ ann }) => ann.client.press('order')],
-  ["the game's entities.hero.step", 'step-failed', ({ ann }) => ann.client.press('slip')],
+  ['rules.commands.deliver', 'hook-failed', ({ ann }) => ann.buy(BAD_COMMAND, 0)],
+  ["the game's entities.hero.step", 'step-failed', ({ ann }) => ann.buy(BAD_STEP, 0)],
   ["the game's step", 'step-failed', always('step')],
 ]
 
 it.each(THROWS)('%s gets one line %s, and a crash file that repeats its throw', async (name, event, provoke) => {
-  const scene = await throwingRig()
+  const scene = await faultyMatch()
   const { rig, host, room, bob, files, errors, start } = scene
   const before = room()
   await provoke(scene)
   await rig.run(2_000)
-  await bob.ping()
+  await bob.ask('ping')
   const line = { event, room: 'main', message: expect.stringContaining(`${name} threw an error, and was undone.`) }
   expect(errors()).toMatchObject([line])
   expect([room() === before, files.length, host().counts.roomFailures > 0]).toEqual([true, 1, true])
@@ -33,8 +33,7 @@ it.each(THROWS)('%s gets one line %s, and a crash file that repeats its throw', 
   rig.route().kill()
   rig.route().files.clear()
   const { keeper } = start('good')
-  const timer = { nowMs: () => rig.time.now(), wakeAt: (ms, run) => rig.time.at(ms, run) }
-  const replay = new CrashReplay(files[0], { host, database: undefined, timer, log() {} }, keeper)
+  const replay = new CrashReplay(files[0], { host, database: undefined, timer: rig.timer, log() {} }, keeper)
   await rig.finish(replay.open())
   expect(await rig.finish(replay.play())).toBe('failed')
   const [first, again] = errors()
@@ -42,14 +41,14 @@ it.each(THROWS)('%s gets one line %s, and a crash file that repeats its throw', 
 })
 
 it('a refusal is no failure', async () => {
-  const { rig, ann, host, files, errors } = await throwingRig({ development: true })
-  await expect(rig.finish(ann.client.request('buy', {}))).rejects.toMatchObject({ code: 'REQUEST_REFUSED' })
+  const { ann, host, files, errors } = await faultyMatch({ development: true })
+  await expect(ann.ask('beg')).rejects.toMatchObject({ code: 'REQUEST_REFUSED' })
   expect([errors(), files, host().counts.roomFailures]).toEqual([[], [], 0])
 })
 
 describe('a message that throws again and again', () => {
   async function flood(options) {
-    const scene = await throwingRig(options)
+    const scene = await faultyMatch(options)
     for (let n = 0; n < 20; n++) scene.ann.client.send('say', { word: n % 10 })
     scene.bob.client.send('say', { word: 0 })
     await scene.rig.run(1_000)
@@ -75,10 +74,10 @@ describe('a message that throws again and again', () => {
 })
 
 it('under `tickmesh dev`, the match plays on as in production', LONG, async () => {
-  const { rig, room, bugs, bob, errors } = await throwingRig({ isEdited: true, development: true, isDeployed: true })
+  const { rig, room, bugs, bob, errors } = await faultyMatch({ isEdited: true, development: true, isDeployed: true })
   const before = room()
   bugs.always.add('onTick')
   await rig.run(4_000)
-  await bob.ping()
+  await bob.ask('ping')
   expect([room() === before, new Set(errors().map(({ event }) => event))]).toEqual([true, new Set(['hook-failed'])])
 })

@@ -1,5 +1,4 @@
 /** A server gets its matches from the database while its disk is full, and has older journals of them. In virtual time. */
-import { defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { goldRig } from './gold-rig.ts'
 
@@ -22,14 +21,12 @@ async function withOlderJournal(between) {
     disk.isFull = true
   } else {
     disk.isFull = true
-    void ann.client.request('sell', {}, { timeoutMs: 120_000 }).catch(() => {})
+    ann.begin('sell')
     await rig.run(1_000)
     await first.stop(3_000)
   }
   return { ...gold, first, ann, disk }
 }
-
-const count = (rig, event) => rig.events().filter((one) => one === event).length
 
 describe.each(['another volume', 'a stop on the full disk'])('after %s', (between) => {
   it.each(['recovers', 'is killed', 'stops', 'is replaced'])(
@@ -42,7 +39,7 @@ describe.each(['another volume', 'a stop on the full disk'])('after %s', (betwee
       else if (end !== 'recovers') full.kill()
       disk.isFull = false
       if (end !== 'recovers') start(end === 'is killed' ? { volumeOf: first } : {})
-      expect([await ann.ask('look'), banked(), count(rig, 'run-lost')]).toEqual([{ gold: 80 }, 20, 0])
+      expect([await ann.ask('look'), banked(), rig.messagesOf('run-lost').length]).toEqual([{ gold: 80 }, 20, 0])
     },
   )
 })
@@ -54,16 +51,13 @@ it('many clients make the server ask the database only once a second', async () 
     void rig.enter(`guest-${at}`, 'den', game).catch(() => {})
     await rig.run(100)
   }
-  expect(count(rig, 'handover-failed')).toBe(3)
+  expect(rig.messagesOf('handover-failed').length).toBe(3)
 })
 
 it('a version that refuses the match does not resume the older journal', async () => {
-  const { rig, start, enter, definition, toServer, rules } = goldRig({
-    host: { sharesDatabase: true, hasVolume: false },
-  })
-  const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } } }
+  const { rig, start, enter, version, rules } = goldRig({ host: { sharesDatabase: true, hasVolume: false } })
   const [old, next] = ['old', 'next'].map((build) => ({
-    game: defineGame({ ...definition, build, entities, messages: { toServer } }),
+    game: version({ build }),
     rules: { ...rules, upgrade: build === 'next' },
   }))
   const first = start(old)
@@ -82,5 +76,5 @@ it('a version that refuses the match does not resume the older journal', async (
   await rig.run(3_000)
   isFull = false
   await rig.finish(rollback.keeper.resumeStored())
-  expect([count(rig, 'match-not-resumed'), rollback.host.runner.rooms.size]).toEqual([1, 0])
+  expect([rig.messagesOf('match-not-resumed').length, rollback.host.runner.rooms.size]).toEqual([1, 0])
 })

@@ -6,7 +6,6 @@ import { hostsRig } from './hosts-rig.ts'
 
 const RENDER = { sharesDatabase: true, hasVolume: false }
 const isBack = (client) => client.stats.reconnects >= 1 && client.connection.state === 'connected'
-const messagesOf = (rig, name) => rig.lines.filter(({ event }) => event === name).map(({ message }) => message)
 
 /** `makeOptions` gets the rig, and returns the options of the first server. */
 async function playing(host, makeOptions = () => ({})) {
@@ -101,7 +100,7 @@ describe('with a slow database', () => {
     rig.database.line.heal()
     await newcomerMs(rig)
     await rig.run(5_000, () => isBack(ann))
-    expect([isBack(ann), rig.violations, messagesOf(rig, 'handover-unanswered')]).toEqual([true, [], []])
+    expect([isBack(ann), rig.violations, rig.messagesOf('handover-unanswered')]).toEqual([true, [], []])
   })
 
   it.each([1, 2, 3, 4, 5, 6])(
@@ -125,7 +124,7 @@ describe('with a slow database', () => {
       await newcomerMs(rig)
       await rig.run(5_000, () => isBack(ann))
       expect([isBack(ann), rig.violations]).toEqual([true, []])
-      expect(messagesOf(rig, 'matches-stored')).toEqual([expect.stringContaining('1 of 1 matches are stored in the')])
+      expect(rig.messagesOf('matches-stored')).toEqual([expect.stringContaining('1 of 1 matches are stored in the')])
     },
   )
 
@@ -148,8 +147,8 @@ describe('with a slow database', () => {
     await newcomerMs(rig)
     heal()
     await rig.run(1_000)
-    expect(messagesOf(rig, 'matches-stored')).toEqual([])
-    expect(messagesOf(rig, 'handover-failed')).toEqual([expect.stringContaining('Its matches end')])
+    expect(rig.messagesOf('matches-stored')).toEqual([])
+    expect(rig.messagesOf('handover-failed')).toEqual([expect.stringContaining('Its matches end')])
   })
 })
 
@@ -276,7 +275,7 @@ describe('a hung disk', () => {
     const { rig, old } = await playing()
     hang(old)
     expect(await old.stop(0)).toBeLessThan(2_000)
-    expect(messagesOf(rig, 'matches-stored')).toEqual([expect.stringMatching(/^0 of 1 .* hangs/)])
+    expect(rig.messagesOf('matches-stored')).toEqual([expect.stringMatching(/^0 of 1 .* hangs/)])
   })
 
   it('is not assumed while a slow disk finishes journal after journal', async () => {
@@ -284,10 +283,9 @@ describe('a hung disk', () => {
     await rig.join('trader-1', 'cave-1')
     await rig.join('trader-2', 'cave-2')
     const [shelved, delays] = [old.journals.shelved.bind(old.journals), [500, 1_000, 1_500]]
-    old.journals.shelved = (...given) =>
-      new Promise((resolve) => rig.time.at(rig.time.now() + delays.pop(), () => resolve(shelved(...given))))
+    old.journals.shelved = (...given) => rig.sleep(delays.pop()).then(() => shelved(...given))
     await old.stop(0)
-    expect(messagesOf(rig, 'matches-stored')).toEqual([expect.stringMatching(/^3 of 3 /)])
+    expect(rig.messagesOf('matches-stored')).toEqual([expect.stringMatching(/^3 of 3 /)])
   })
 })
 
@@ -326,7 +324,7 @@ describe('damage in the database', () => {
     )
     rig.start()
     expect(await newcomerMs(rig)).toBeLessThan(3_000)
-    expect(messagesOf(rig, 'handover-failed')).toEqual([expect.stringContaining('damaged')])
+    expect(rig.messagesOf('handover-failed')).toEqual([expect.stringContaining('damaged')])
   })
 })
 
@@ -350,14 +348,4 @@ describe('deleteWorld before the first client', () => {
     await expect(rig.finish(next.host.sleeping.delete('town'))).rejects.toThrow('another server runs the room')
     expect([old.host.rooms.size, ann.stats.reconnects]).toEqual([1, 0])
   })
-})
-
-it('without keepMatches, a draining server passes its persistent world on within 3 s', async () => {
-  const { rig, old } = await playing({ keepsMatches: false })
-  old.host.drain(30_000)
-  rig.start()
-  const fromMs = rig.time.now()
-  await rig.join('trader-1', 'town')
-  expect(rig.time.now() - fromMs).toBeLessThan(3_000)
-  expect(rig.events()).toContain('world-passed-on')
 })

@@ -23,13 +23,18 @@ const sqlite = await loadSqlite()
 /** How long a real server waits for its folder to close. */
 const CLOSE_MS = 200
 
-export function hostsRig({
-  seed = 1,
-  sharesDatabase = false,
-  hasVolume = true,
-  keepsMatches = true,
-  census = new CoinCensus(5),
-} = {}) {
+export const HOSTS = {
+  'a volume': {},
+  'a volume and PostgreSQL': { sharesDatabase: true },
+  'PostgreSQL alone': { sharesDatabase: true, hasVolume: false },
+}
+
+/** A server runs the simulation's coin game, unless it gets another. The database then counts coins after each transaction. */
+export function hostsRig({ seed = 1, sharesDatabase = false, hasVolume = true, keepsMatches = true } = {}) {
+  let hasCoins = false
+  const census = new CoinCensus(5)
+  const count = census.count.bind(census)
+  census.count = (rows) => (hasCoins ? count(rows) : { doubled: [], missing: [] })
   const lab = new Lab({ seed, game: coinGame, rules: coinRules() })
   const time = lab.scheduler
   const random = new SeededRandom(seed)
@@ -39,7 +44,7 @@ export function hostsRig({
   const around = { time, invariants, trace: { add() {} }, rules: { saves: { store: (store) => store } } }
   const database = new SimDatabase(sqlite, census, around, random)
   onTestFinished(() => database.close())
-  const volumes = []
+  const [volumes, outages] = [[], new Set()]
 
   /** `line` wraps the server's connection to the database. With `volumeOf`, it gets the volume of that earlier server. */
   function start({
@@ -50,6 +55,7 @@ export function hostsRig({
     wrapDisk = (calls) => calls,
     ...options
   } = {}) {
+    hasCoins = game === coinGame
     const index = servers.length
     volumes.push({ id: `v${index}`, files: new Map(), note: { crashes: 0 } })
     const disk = volumes[volumeOf?.index ?? (hasVolume ? 0 : index)]
@@ -74,7 +80,12 @@ export function hostsRig({
       wakeAt: (ms, run) => time.at(ms + startedMs + 1e-6, () => alive(run)),
     }
     const linked = line(database.link({ index, accept: alive }))
-    const store = { ask: (...asked) => alive(() => linked.ask(...asked)) }
+    function ask(name, given, done) {
+      const { fate } = [...outages].find(({ requests, of = server }) => of === server && requests.test(name)) ?? {}
+      if (fate === 'refused') done({ ok: false, problem: 'the connection broke' })
+      else if (fate !== 'lost') linked.ask(name, given, fate === 'unanswered' ? () => {} : done)
+    }
+    const store = { ask: (...asked) => alive(() => ask(...asked)) }
     const saves = new Saves({ store, timer, log, entropy, passesWorlds: !keepsMatches })
     const wallMs = () => time.now()
     const user = { timer, entropy, isAlive: () => server.isAlive, beforeWrite: (what) => rig.beforeWrite(server, what) }
@@ -125,6 +136,11 @@ export function hostsRig({
     const unlessKilled = async (promise) => server.isAlive && rig.finish(promise(), () => !server.isAlive)
     Object.assign(server, {
       ...{ host, keeper, journals },
+      /** Notes on the volume that the match in this room has crashed the process so many times. */
+      blame(room, times) {
+        const culprits = Array(times).fill(host.runner.roomNamed(room).parts.hooks.lateCalls.matchId)
+        if (times > 0) disk.note = { crashes: 2, room, culprits }
+      },
       /** Returns how long the server took. */
       async stop(withinMs) {
         const fromMs = time.now()
@@ -157,6 +173,21 @@ export function hostsRig({
     /** Called before a server changes its disk. A test may replace this, and kill the server. */
     beforeWrite(_server, _what) {},
     events: () => lines.map(({ event }) => event),
+    messagesOf: (event) => lines.filter((line) => line.event === event).map(({ message }) => message),
+    errors: () => lines.filter(({ level }) => level === 'error'),
+    timer: { nowMs: () => time.now(), wakeAt: (ms, run) => time.at(ms, run) },
+    sleep: (ms) => new Promise((resolve) => time.at(time.now() + ms, resolve)),
+    /** The database's `requests` are `lost`, `refused` or `unanswered`, for one server or all. Returns what ends that. */
+    outage(fate, requests = /./, of = undefined) {
+      const outage = { fate, requests, of }
+      outages.add(outage)
+      return () => void outages.delete(outage)
+    },
+    /** Asks the database, as an operator would. */
+    async ask(name, given) {
+      const store = database.link({ index: 0, accept: (run) => run() })
+      return (await rig.finish(new Promise((done) => store.ask(name, given, done)))).result
+    },
     /** Rooms that two servers run at this moment. */
     doubled() {
       const ids = servers.flatMap(({ host, isAlive }) => (isAlive ? [...host.runner.rooms.keys()] : []))
@@ -185,6 +216,24 @@ export function hostsRig({
     enter: async (auth, room, game = coinGame, options = {}) =>
       joinOver(game, await dial(), rig.clientHost(), { auth, room, redial: dial, ...options }),
     join: (...given) => rig.finish(rig.enter(...given)),
+    /** Joins. `closed` gets the code with which the client ends. */
+    async player(...given) {
+      const client = await rig.join(...given)
+      const request = (name) => client.request(name, {}, { timeoutMs: 120_000 })
+      const player = {
+        client,
+        ask: (name) => rig.finish(request(name)),
+        /** Does not wait. Returns a list that gets `answered`, or the code of the error. */
+        begin(name) {
+          const outcomes = []
+          const note = ({ code = 'answered' }) => outcomes.push(code)
+          request(name).then(note, note)
+          return outcomes
+        },
+      }
+      client.onClose(({ code }) => Object.assign(player, { closed: code }))
+      return player
+    },
   }
   return rig
 }

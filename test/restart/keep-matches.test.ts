@@ -185,12 +185,13 @@ describe('beside the old server', () => {
   })
 })
 
-describe('without keepMatches, a persistent world', () => {
-  it('goes to another server only during a drain', async () => {
-    const { rig, old } = await playing({ keepsMatches: false })
-    rig.start()
-    await expect(rig.join('trader-1', 'town')).rejects.toMatchObject({ code: 'NOT_READY' })
-    old.host.drain(30_000)
-    expect((await rig.join('trader-1', 'town')).open).toBe(true)
-  })
+it('without keepMatches, a persistent world goes to another server only during a drain, within 3 s', async () => {
+  const { rig, old } = await playing({ keepsMatches: false })
+  rig.start()
+  await expect(rig.join('trader-1', 'town')).rejects.toMatchObject({ code: 'NOT_READY' })
+  old.host.drain(30_000)
+  const fromMs = rig.time.now()
+  await rig.join('trader-1', 'town')
+  expect(rig.time.now() - fromMs).toBeLessThan(3_000)
+  expect(rig.events()).toContain('world-passed-on')
 })

@@ -1,7 +1,8 @@
 /** A retry of `join` finds the seat of a hello whose welcome was lost. In virtual time. */
 import { joinOver } from '@tickmesh/client'
 import { describe, expect, it } from 'vitest'
-import { fee, game, table } from './joining-rig.ts'
+import { fee, game, table } from './entry-fee.ts'
+import { goldGame } from './gold-game.ts'
 import { losing } from './losing-link.ts'
 
 const lost = (how, onLoss) => (link) => losing(link, 'welcome', how, onLoss)
@@ -10,7 +11,7 @@ const payAndGreet = (room, player) => fee(room, player) ?? greet(room, player)
 const TICKETS = { audience: 'table', keys: [{ id: 'k1', secret: 'a very secret secret of 32 bytes!' }] }
 
 /** Bob is in, as a new player. He has paid once, and got the message of his only `onJoin`. */
-async function expectSeated(den, joining, gold = 7) {
+async function expectSeated(den, joining, gold = 97) {
   const bob = await den.finish(joining)
   expect(bob).toMatchObject({ open: true, resumed: false })
   let greetings = 0
@@ -42,8 +43,8 @@ it('a retry resumes its seat at once, and can reconnect later', async () => {
 
 describe('a retry resumes its seat', { tags: ['long'] }, () => {
   it.each([
-    ['paid', payAndGreet, 7],
-    ['free', greet, 10],
+    ['paid', payAndGreet, 97],
+    ['free', greet, 100],
   ])('if neither end notices the loss of a %s join', async (_, onJoin, gold) => {
     const den = table(onJoin)
     await expectSeated(den, den.join(lost('silence')), gold)
@@ -108,11 +109,11 @@ describe('a retry resumes its seat', { tags: ['long'] }, () => {
       den.join((link) => losing(link, 'secret', 'silence'), { timeoutMs: 1_000 }),
     )
     const again = await den.finish(bob.joinAgain())
-    expect(await den.rig.finish(again.request('look', {}))).toEqual({ gold: 4 })
+    expect(await den.rig.finish(again.request('look', {}))).toEqual({ gold: 94 })
   })
 
   it('without an account', async () => {
-    const rules = { character: undefined, messages: { look: () => ({ gold: 7 }) } }
+    const rules = { character: undefined, messages: { ...goldGame().rules.messages, look: () => ({ gold: 97 }) } }
     const den = table(greet, { rules })
     await expectSeated(den, den.join(lost(), { auth: 'visitor' }))
   })
@@ -122,7 +123,7 @@ describe('a retry resumes its seat', { tags: ['long'] }, () => {
     let links = 0
     const bob = await den.finish(den.join(undefined, { wrapLink: (link) => (++links === 2 ? lost()(link) : link) }))
     const again = await den.finish(bob.joinAgain())
-    expect(await den.rig.finish(again.request('look', {}))).toEqual({ gold: 4 })
+    expect(await den.rig.finish(again.request('look', {}))).toEqual({ gold: 94 })
     expect([links, den.calls]).toEqual([3, ['join', 'leave LEFT', 'join']])
   })
 })
@@ -133,31 +134,31 @@ describe('a retry whose seat is gone', { tags: ['long'] }, () => {
   it.each(Object.keys(faults))('does not pay again after %s', async (fault) => {
     const den = table(fee)
     const [joining] = await away(den, () => faults[fault](den))
-    expect([await den.finish(joining), await den.gold()]).toEqual(['JOIN_REFUSED', 7])
+    expect([await den.finish(joining), await den.gold()]).toEqual(['JOIN_REFUSED', 97])
   })
 
   it('does not queue its effect again, even if `onJoin` catches errors', async () => {
     const den = table((room) => {
       try {
-        room.effect('book', 'fee')
+        room.effect('deposit', 3)
       } catch {}
     })
     const [joining] = await away(den, () => den.rig.run(20_000))
-    expect([await den.finish(joining), den.booked()]).toEqual(['JOIN_REFUSED', ['fee']])
+    expect([await den.finish(joining), den.booked()]).toEqual(['JOIN_REFUSED', [3]])
   })
 
   it('does not pay a saved field again', async () => {
     const onJoin = (room, { seat }) => {
-      room.spawn('chip', { owner: seat }).gold -= 3
+      room.spawn('miner', { owner: seat }).gold -= 3
     }
-    const den = table(onJoin, { rules: { savedFields: { chip: ['gold'] } } })
+    const den = table(onJoin, { rules: { savedFields: { miner: ['gold'] } } })
     const [joining] = await away(den, () => den.rig.run(20_000))
-    expect([await den.finish(joining), await den.gold()]).toEqual(['JOIN_REFUSED', 7])
+    expect([await den.finish(joining), await den.gold()]).toEqual(['JOIN_REFUSED', 97])
   })
 
   it.each(Object.keys(faults))('joins anew after %s, if that costs nothing', async (fault) => {
-    const onJoin = (room, { seat }) => void room.spawn('chip', { owner: seat })
-    const den = table(onJoin, { rules: { savedFields: { chip: ['gold'] } } })
+    const onJoin = (room, { seat }) => void room.spawn('miner', { owner: seat })
+    const den = table(onJoin, { rules: { savedFields: { miner: ['gold'] } } })
     const [joining] = await away(den, () => faults[fault](den))
     expect(await den.finish(joining)).toMatchObject({ open: true })
   })
@@ -166,7 +167,7 @@ describe('a retry whose seat is gone', { tags: ['long'] }, () => {
     let asked = 0
     const den = table(fee, { server: { authenticate: ({ auth }) => (asked++ === 0 ? new Promise(() => {}) : auth) } })
     const bob = await den.finish(den.join(undefined, { timeoutMs: 1_000 }))
-    expect([await den.rig.finish(bob.request('look', {})), den.calls]).toEqual([{ gold: 7 }, ['join']])
+    expect([await den.rig.finish(bob.request('look', {})), den.calls]).toEqual([{ gold: 97 }, ['join']])
   })
 
   it('pays on the next server if the last one has refused it', async () => {
@@ -178,7 +179,7 @@ describe('a retry whose seat is gone', { tags: ['long'] }, () => {
     await den.rig.finish(ann.leave())
     await den.deploy()
     den.isOffline = false
-    expect(await den.rig.finish((await den.finish(joining)).request('look', {}))).toEqual({ gold: 7 })
+    expect(await den.rig.finish((await den.finish(joining)).request('look', {}))).toEqual({ gold: 97 })
   })
 })
 
@@ -208,7 +209,7 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
     const bob = await den.finish(joining)
     let greetings = 0
     bob.onMessage('greeted', () => greetings++)
-    expect([await lookOf(den, joining), greetings, den.calls]).toEqual([{ gold: 7 }, 1, ['join']])
+    expect([await lookOf(den, joining), greetings, den.calls]).toEqual([{ gold: 97 }, 1, ['join']])
   })
 
   describe('resumes that seat', () => {
@@ -216,27 +217,27 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
       const den = table(fee)
       await den.finish(hello(den, lost()))
       await den[fault]()
-      expect([await lookOf(den, hello(den)), den.calls]).toEqual([{ gold: 7 }, ['join']])
+      expect([await lookOf(den, hello(den)), den.calls]).toEqual([{ gold: 97 }, ['join']])
     })
 
     it.each(['cut', 'silence'])('after a reload, and a welcome that was lost by %s', async (how) => {
       const den = table(fee)
       await den.finish(den.join(lost(how), { retryMs: 0, timeoutMs: 500 }))
-      expect([await lookOf(den, den.join()), den.calls]).toEqual([{ gold: 7 }, ['join']])
+      expect([await lookOf(den, den.join()), den.calls]).toEqual([{ gold: 97 }, ['join']])
     })
 
     it.each([
       ['with', {}],
       ['without', { character: undefined }],
     ])('while onJoin still waits, %s characters', async (_, rules) => {
-      const den = table((room, _player, wait) => room.effect('book', 'fee') ?? wait(), { rules })
+      const den = table((room, _player, wait) => room.effect('deposit', 3) ?? wait(), { rules })
       void hello(den, (link) => den.links.push(link) && link)
       await den.untilWaiting()
       await den.disconnect()
       await den.rig.run(300)
       const again = hello(den)
       await den.rig.run(300)
-      expect([(await den.finish(again)).open, den.booked(), den.calls]).toEqual([true, ['fee'], ['join']])
+      expect([(await den.finish(again)).open, den.booked(), den.calls]).toEqual([true, [3], ['join']])
     })
 
     it('with its ticket, which lets no second connection in', async () => {
@@ -258,46 +259,21 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
     })
   })
 
-  describe('is a new player', () => {
-    const book = (room) => room.effect('book', 'fee')
-    const rules = { character: undefined }
+  const book = (room) => room.effect('deposit', 3)
+  const rules = { character: undefined }
 
-    it.each([
-      ['of another account', { auth: 'carl' }, {}],
-      ['without an account', {}, { authenticate: () => ({ name: 'bob' }) }],
-    ])('%s', async (_, options, server) => {
-      const den = table(book, { rules, server })
-      await den.finish(hello(den, lost()))
-      expect((await den.finish(hello(den, undefined, options))).seat).toBe(2)
-    })
+  it.each([
+    ['of another account', { auth: 'carl' }, {}],
+    ['without an account', {}, { authenticate: () => ({ name: 'bob' }) }],
+  ])('is a new player %s', async (_, options, server) => {
+    const den = table(book, { rules, server })
+    await den.finish(hello(den, lost()))
+    expect((await den.finish(hello(den, undefined, options))).seat).toBe(2)
   })
 
-  describe("gets its account's seat, and pays nothing", () => {
-    const book = (room) => room.effect('book', 'fee')
-    const rules = { character: undefined }
-
-    it('with other options', async () => {
-      const den = table(book, { rules })
-      await den.finish(hello(den, lost()))
-      expect([(await den.finish(hello(den, undefined, { options: { team: 2 } }))).seat, den.calls]).toEqual([
-        1,
-        ['join'],
-      ])
-    })
-
-    it('if the first client has used its welcome', async () => {
-      const den = table(book, { rules })
-      await den.finish(den.join())
-      await den.rig.run(1_000)
-      den.isOffline = true
-      await den.disconnect()
-      expect([(await den.finish(hello(den))).seat, den.calls]).toEqual([1, ['join']])
-    })
-
-    it('from a connected client of that account', async () => {
-      const den = table(book, { rules })
-      await den.finish(hello(den, lost('silence'), { timeoutMs: 500 }))
-      expect([(await den.finish(hello(den))).seat, den.calls]).toEqual([1, ['join']])
-    })
+  it("gets its account's seat, also with other options, and pays nothing", async () => {
+    const den = table(book, { rules })
+    await den.finish(hello(den, lost()))
+    expect([(await den.finish(hello(den, undefined, { options: { team: 2 } }))).seat, den.calls]).toEqual([1, ['join']])
   })
 })

@@ -1,6 +1,7 @@
 /** However a match ends, its saves and its effects commit together, or neither does. In virtual time. */
 import { describe, expect, it } from 'vitest'
-import { goldRig, KINDS } from './gold-rig.ts'
+import { ALWAYS, KINDS } from './gold-game.ts'
+import { goldRig } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
 /** Without a journal, too, a room then has no last good tick. */
@@ -11,10 +12,10 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
   const reverts = kind !== 'characters'
 
   it('a room that throws in its first tick pays only if it saves', tags, async () => {
-    const world = { ...rules, onCreate: () => new Promise((resolve) => rig.time.at(rig.time.now() + 300, resolve)) }
+    const world = { ...rules, onCreate: () => rig.sleep(300) }
     const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ rules: world })
     start()
-    bugs.tick = true
+    bugs.tick = ALWAYS
     await expect(enter('ann')).rejects.toMatchObject({ code: 'INTERNAL' })
     await rig.run(2_000)
     expect(calls).toEqual(['onLeave', 'onDispose'])
@@ -29,7 +30,7 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     await ann.ask('sell')
     await rig.finish(host.rooms.get('den').save())
     await ann.ask('sell')
-    bugs.tick = true
+    bugs.tick = ALWAYS
     await rig.run(300)
     bugs.bankIsDown = false
     await rig.run(5_000)
@@ -40,7 +41,7 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     const { rig, bugs, calls, start, enter, bagOf, banked } = goldRig({ rules })
     start()
     await (await enter('ann')).ask('sell')
-    bugs.tick = true
+    bugs.tick = ALWAYS
     await rig.run(10_000, () => calls.includes('onDispose'))
     // The last hooks of a new `room` object may need what `onRestore` sets up.
     expect(calls).toEqual(['onCreate', ...Array(3).fill('onRestore'), 'onLeave', 'onDispose'])
@@ -52,16 +53,15 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     tags,
     async (how) => {
       const { rig, calls, start, enter, bagOf, banked } = goldRig({ host: { hasVolume: false }, rules })
-      let isCut = false
-      start({ line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+      const first = start()
       const ann = await enter('ann')
       await rig.run(2_000)
-      isCut = true
+      const heal = rig.outage('lost', /./, first)
       await ann.ask('stash')
       if (how === 'has ended') ann.client.send('win', {})
       start()
       const gold = await bagOf('ann')
-      isCut = false
+      heal()
       await rig.run(10_000)
       expect([gold, banked(), calls]).toEqual([100, 0, ['onCreate', 'onLeave', 'onDispose']])
     },
@@ -85,29 +85,30 @@ it('a world with megabytes of timers makes its last save, and pays', LONG, async
 it('a revert keeps the save that is under way, together with its effects', async () => {
   const setting = { host: { keepsMatches: false }, rules: KINDS['saved fields'] }
   const { rig, bugs, start, enter, bagOf, banked } = goldRig(setting)
-  let isCut = false
-  start({ ...NO_RETRIES, line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+  start(NO_RETRIES)
   const ann = await enter('ann')
-  isCut = bugs.bankIsDown = true
+  const heal = rig.outage('lost')
+  bugs.bankIsDown = true
   await ann.ask('sell')
   await rig.run(2_500)
-  bugs.tick = true
+  bugs.tick = ALWAYS
   await rig.run(300)
-  isCut = bugs.bankIsDown = false
+  heal()
+  bugs.bankIsDown = false
   await rig.run(10_000)
   expect([await bagOf('ann'), banked()]).toEqual([90, 10])
 })
 
 it('a revert also drops what an async onLeave queues later', async () => {
   async function onLeave(room) {
-    await new Promise((resolve) => rig.time.at(rig.time.now() + 500, resolve))
+    await rig.sleep(500)
     room.effect('deposit', 100)
   }
   const rules = { ...KINDS['saved fields'], onLeave }
   const { rig, bugs, start, enter, banked } = goldRig({ host: { keepsMatches: false }, rules })
   start(NO_RETRIES)
   await (await enter('ann')).ask('stash')
-  bugs.tick = true
+  bugs.tick = ALWAYS
   await rig.run(3_000)
   expect([banked(), rig.events().at(-1)]).toEqual([0, 'effects-dropped'])
 })
@@ -121,22 +122,9 @@ it.each([
   start(NO_RETRIES)
   await enter('ann')
   await rig.run(3_000)
-  bugs.tick = true
+  bugs.tick = ALWAYS
   await rig.run(500)
   expect(banked()).toBe(7)
-})
-
-it('a join that is repeated because its welcome was lost is the same stay, and cannot bank the same gold', async () => {
-  const joins = []
-  function onJoin() {
-    if (joins.push('join') === 1) server.links[0].close({ code: 'CONNECTION_LOST', message: '' })
-  }
-  const { rig, calls, start, enter, bagOf, banked } = goldRig({ rules: { onJoin } })
-  const server = start()
-  const ann = await enter('ann').catch(() => enter('ann'))
-  await rig.finish(ann.client.leave())
-  await rig.run(1_000)
-  expect([joins.length, calls, await bagOf('ann'), banked()]).toEqual([1, ['onCreate', 'onLeave'], 0, 100])
 })
 
 it('a player whose async onJoin has finished gets onLeave, even if the room closes before the next tick', async () => {

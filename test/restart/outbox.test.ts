@@ -2,7 +2,8 @@
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
-import { goldRig, KINDS } from './gold-rig.ts'
+import { ALWAYS, KINDS } from './gold-game.ts'
+import { goldRig } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
 const NO_JOURNALS = { keepsMatches: false }
@@ -24,8 +25,7 @@ async function playing({ host = NO_JOURNALS, rules = {}, ...options } = {}) {
   const first = start()
   const ann = await gold.enter('ann')
   const { rig } = gold
-  const store = rig.database.link({ index: 0, accept: (run) => run() })
-  const ask = async (name, given) => (await rig.finish(new Promise((done) => store.ask(name, given, done)))).result
+  const { ask } = rig
   return {
     ...{ ...gold, start, first, ann, wire, ask },
     rows: () => ask('listEffects', { skip: 0, limit: 99 }),
@@ -65,16 +65,19 @@ describe.each(Object.entries(KINDS))('with %s', (_, rules) => {
     await rig.run(10_000)
     expect([banked(), await bagOf('ann')]).toEqual([100, 0])
   })
+})
 
-  it('a payout runs once, also if the database then turns out to have no outbox', LONG, async () => {
-    const { rig, win, enter, banked } = await playing({ rules, fails: (name) => name.endsWith('Effects') })
+it.each(['characters', 'a persistent world'])(
+  'with %s and no outbox, a server says so, and pays once',
+  async (kind) => {
+    const { rig, win, enter, banked } = await playing({ rules: KINDS[kind], fails: (name) => name.endsWith('Effects') })
     await win()
     await rig.run(10_000)
     await enter('bob')
     await rig.run(2_000)
-    expect(banked()).toBe(100)
-  })
-})
+    expect([banked(), rig.events()]).toEqual([100, ['outbox-missing']])
+  },
+)
 
 it.each([
   ['the end of a match', (match) => match.win()],
@@ -300,7 +303,7 @@ describe('an effect with a key', () => {
 it('an effect that keeps crashing the process is parked, and its neighbour is delivered', LONG, async () => {
   const [done, state] = [[], { server: undefined, crashes: 0, isFixed: false }]
   const effects = {
-    good: ({ id }) => new Promise((resolve) => rig.time.at(rig.time.now() + 50, () => resolve(done.push(id)))),
+    good: ({ id }) => rig.sleep(50).then(() => done.push(id)),
     bad() {
       if (state.isFixed) return void done.push('bad')
       state.crashes++
@@ -321,13 +324,6 @@ it('an effect that keeps crashing the process is parked, and its neighbour is de
   await ask('retryEffects', {})
   await rig.run(6_000, () => done.includes('bad'))
   expect([done.at(-1), await rows()]).toEqual(['bad', []])
-})
-
-it('a server whose database has no outbox says so, and delivers from its rooms', async () => {
-  const { rig, win, banked } = await playing({ fails: (name) => name.endsWith('Effects') })
-  await rig.run(3_000)
-  await win()
-  expect([banked(), rig.events()]).toEqual([100, ['outbox-missing']])
 })
 
 it.each(['claimEffects', 'settleEffects'])(
@@ -463,13 +459,13 @@ describe('a player who leaves a running match', () => {
     expect(state.calls).toEqual([100])
   })
 
-  it.each(['a throw', 'a kill'].slice(0, rounds(1, 2)))('is paid with the first save after %s', async (fault) => {
+  it.each(['a throw', 'a kill'])('is paid with the first save after %s', async (fault) => {
     const { rig, first, start, wire, bugs, banked, bagOf } = await leaving((name) => name === 'save', { host: {} })
     if (fault === 'a kill') first.kill()
     if (fault === 'a kill') start()
-    bugs.tick = fault === 'a throw'
+    bugs.tick = fault === 'a throw' ? ALWAYS : 0
     await rig.run(100)
-    bugs.tick = false
+    bugs.tick = 0
     await rig.run(1_000)
     expect(banked()).toBe(0)
     wire.fails = () => false

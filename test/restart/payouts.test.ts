@@ -1,52 +1,55 @@
 /** The end is a tick, and a copy acts only once it is accepted. So nothing is paid twice. In virtual time. */
 import { describe, expect, it } from 'vitest'
-import { HOSTS, marketRig } from './market-rig.ts'
+import { ALWAYS } from './gold-game.ts'
+import { ALL_PAID, annPlays } from './gold-rig.ts'
+import { HOSTS } from './hosts-rig.ts'
 
 const LONG = { tags: ['long'] }
-const ALL_PAID = ['10 gold', 'result', 'sword']
 const ENDS = {
   'the rules': ({ ann }) => ann.client.send('win', {}),
   'an operator': ({ first }) => first.host.runner.closeRoom('den', { code: 'ROOM_CLOSED', message: 'Closed.' }),
-  'a throw': ({ bugs }) => Object.assign(bugs, { tick: 1, onRestore: Number.POSITIVE_INFINITY }),
+  'a throw': ({ bugs }) => Object.assign(bugs, { tick: 1, onRestore: ALWAYS }),
 }
 
-describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end) => {
+describe('a match that has ended', () => {
   it.each([
-    ['kill', 'a volume'],
-    ['stop', 'a volume'],
-    ['stop', 'PostgreSQL alone'],
-  ])('runs no hook after a %s with %s, and its unanswered payouts keep their ids', async (how, name) => {
-    const market = await marketRig({ host: HOSTS[name] })
-    const { rig, first, start, ann, backend, calls, booked, saved } = market
+    ['the rules', 'kill', 'a volume'],
+    ['the rules', 'stop', 'PostgreSQL alone'],
+    ['an operator', 'stop', 'a volume'],
+    ['a throw', 'kill', 'a volume'],
+    ['a throw', 'stop', 'PostgreSQL alone'],
+  ])('by %s runs no hook after a %s with %s, and its unanswered payouts keep their ids', async (by, how, name) => {
+    const gold = await annPlays({ host: HOSTS[name] })
+    const { rig, first, start, ann, bugs, receipts, calls, booked, saved } = gold
     await ann.ask('sell')
-    backend.isDown = true
-    end(market)
+    bugs.losesReceipts = true
+    ENDS[by](gold)
     await rig.run(10_000, () => calls.includes('onDispose'))
     await rig.run(400)
     calls.splice(0, calls.indexOf('onLeave'))
     await first[how]()
-    backend.isDown = false
+    bugs.losesReceipts = false
     start()
-    expect(await saved()).toEqual({ swords: 4, gold: 0 })
+    expect(await saved()).toBe(0)
     await rig.run(2_000)
-    expect([booked(), backend.answered.size, calls]).toEqual([ALL_PAID, 3, ['onLeave', 'onDispose']])
+    expect([booked(), receipts.size, calls]).toEqual([ALL_PAID, 3, ['onLeave', 'onDispose']])
   })
 
-  it('pays once and saves, whichever write the server dies at', LONG, async () => {
+  it.each(Object.keys(ENDS))('by %s pays once and saves, whichever write the server dies at', LONG, async (by) => {
     for (let writes = 0; writes < 5; writes++) {
-      const market = await marketRig()
-      const { rig, first, start, ann, booked, saved } = market
+      const gold = await annPlays()
+      const { rig, first, start, ann, booked, saved } = gold
       await ann.ask('sell')
       await rig.run(300)
       let left = writes
       rig.beforeWrite = (server) => server === first && left-- === 0 && server.kill()
-      end(market)
+      ENDS[by](gold)
       await rig.run(1_000, () => !first.isAlive)
       first.kill()
       start()
       await rig.run(3_000)
       if (ann.client.open) ann.client.send('win', {})
-      expect(await saved()).toEqual({ swords: 4, gold: 0 })
+      expect(await saved()).toBe(0)
       await rig.run(8_000)
       expect(booked()).toEqual(ALL_PAID)
     }
@@ -55,8 +58,8 @@ describe.each(Object.entries(ENDS))('a match that has been ended by %s', (_, end
 
 /** Ends the match, and then puts back the volume from before. */
 async function restored(setting, play = (ann) => ann.ask('sell')) {
-  const market = await marketRig({ ...setting })
-  const { rig, first, ann, calls } = market
+  const gold = await annPlays({ ...setting })
+  const { rig, first, ann, calls } = gold
   await play(ann)
   await rig.run(3_000)
   const backup = structuredClone(first.files)
@@ -65,7 +68,7 @@ async function restored(setting, play = (ann) => ann.ask('sell')) {
   first.kill()
   for (const [path, file] of backup) first.files.set(path, file)
   calls.length = 0
-  return market
+  return gold
 }
 
 describe('an older copy of a match that has paid', () => {
@@ -84,7 +87,7 @@ describe('an older copy of a match that has paid', () => {
       const { rig, start, rules, booked, calls } = await restored()
       const heal = rig.database.line.takeAway(true)
       const eager = {
-        rules: { ...rules, onTick: (room) => void (room.tick % 10 === 0 && room.effect('book', 'bonus')) },
+        rules: { ...rules, onTick: (room) => void (room.tick % 10 === 0 && room.effect('deposit', 7)) },
       }
       const stale = start(eager)
       await rig.finish(stale.keeper.ready())
@@ -100,26 +103,26 @@ describe('an older copy of a match that has paid', () => {
 
   it('pays under the same ids if there is no database to refuse it', async () => {
     const onCreate = (room) => room.setGrace(15_000)
-    const rules = { character: undefined, onCreate, onLeave: (room) => room.effect('book', 'prize') }
+    const rules = { character: undefined, onCreate, onLeave: (room) => room.effect('deposit', 7) }
     const { rig, start, calls, booked } = await restored({ rules }, () => {})
     await rig.finish(start().keeper.ready())
     await rig.run(30_000, () => calls.includes('onDispose'))
     await rig.run(500)
     expect([calls, booked()]).toEqual([
       ['onRestore', 'onDispose'],
-      ['prize', 'result'],
+      [1, 7],
     ])
   })
 
   it('pays each player once, although the players leave it in another order', async () => {
-    const rules = { character: undefined, onLeave: (room, { seat }) => room.effect('book', `prize ${seat}`) }
-    const { rig, first, start, enter, calls, booked } = await marketRig({ rules })
+    const rules = { character: undefined, onLeave: (room, { seat }) => room.effect('deposit', 10 * seat) }
+    const { rig, first, start, enter, calls, booked } = await annPlays({ rules })
     const bob = await enter('bob')
     await rig.run(500)
     const backup = structuredClone(first.files)
     await rig.finish(bob.client.leave())
     await rig.run(500)
-    expect(booked()).toEqual(['prize 2'])
+    expect(booked()).toEqual([20])
     first.kill()
     for (const [path, file] of backup) first.files.set(path, file)
 
@@ -129,12 +132,12 @@ describe('an older copy of a match that has paid', () => {
     expect(host.rooms.get('den').players.size).toBe(2)
     host.runner.closeRoom('den', { code: 'ROOM_CLOSED', message: 'Closed.' })
     await rig.run(500)
-    expect(booked()).toEqual(['prize 1', 'prize 2', 'result'])
+    expect(booked()).toEqual([1, 10, 20])
   })
 })
 
 it('each stay of a player, and each match in a room, pays under ids of its own', async () => {
-  const { rig, ann, enter, booked } = await marketRig()
+  const { rig, ann, enter, booked } = await annPlays({ rules: { onLeave: (room) => room.effect('deposit', 7) } })
   await ann.ask('sell')
   await rig.finish(ann.client.leave())
   for (let match = 0; match < 2; match++) {
@@ -143,11 +146,11 @@ it('each stay of a player, and each match in a room, pays under ids of its own',
     again.client.send('win', {})
     await rig.run(1_000)
   }
-  expect(booked()).toEqual([...ALL_PAID, ...ALL_PAID, '10 gold', 'sword'].sort())
+  expect(booked()).toEqual([1, 1, 7, 7, 7, 10, 10, 10])
 })
 
 it('a keyframe between two ticks has no effect of a sale that it lacks', async () => {
-  const { rig, first, start, rules, ann, booked } = await marketRig()
+  const { rig, first, start, rules, ann, booked } = await annPlays()
   const { forRules, time } = first.host.runner.roomNamed('den')
   time.handle.pause()
   rules.messages.sell(forRules, forRules.players.get(1))
@@ -156,5 +159,5 @@ it('a keyframe between two ticks has no effect of a sale that it lacks', async (
   first.kill()
   start()
   await rig.run(3_000)
-  expect([await ann.ask('look'), booked()]).toEqual([{ swords: 5, gold: 0 }, []])
+  expect([await ann.ask('look'), booked()]).toEqual([{ gold: 100 }, []])
 })

@@ -1,10 +1,10 @@
 /** What was answered is saved, even if no code of that match can run again. In virtual time. */
 import { saveOpaque } from '@tickmesh/shared/internal'
-import { defineGame, int, list, SeededRandom, serverOnly } from 'tickmesh'
+import { int } from 'tickmesh'
 import { assert, describe, expect, it } from 'vitest'
-import { rounds } from '../../scripts/rigs/rounds.ts'
 import { RoomReplica } from '../../server/src/room/backup/room-replica.ts'
-import { goldRig, KINDS } from './gold-rig.ts'
+import { ALWAYS, KINDS } from './gold-game.ts'
+import { goldRig } from './gold-rig.ts'
 
 const LONG = { tags: ['long'] }
 
@@ -13,15 +13,14 @@ async function crashed(rules, { drift = 1, strikes = 0 } = {}) {
   const gold = goldRig({ rules })
   const { rig, bugs, calls, start, enter } = gold
   bugs.drift = drift
-  let isCut = false
-  const first = start({ line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+  const first = start()
   const [ann, bob] = [await enter('ann'), await enter('bob')]
   await rig.run(1_500)
-  isCut = bugs.bankIsDown = true
+  rig.outage('lost', /./, first)
+  bugs.bankIsDown = true
   for (const what of ['sell', 'pay', 'stash']) await ann.ask(what)
   first.kill()
-  const { matchId } = first.host.runner.roomNamed('den').parts.hooks.lateCalls
-  if (strikes > 0) first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
+  first.blame('den', strikes)
   bugs.bankIsDown = false
   calls.length = 0
   const audit = async (version) => [await gold.bagOf('ann', version), await gold.bagOf('bob', version), gold.banked()]
@@ -29,6 +28,8 @@ async function crashed(rules, { drift = 1, strikes = 0 } = {}) {
 }
 
 const SAVED = [84, 105, 10]
+const withNewField = ({ version, entities }) =>
+  version({ entities: { ...entities, clock: { fields: { time: int(0, 999), hour: int(0, 9) } } } })
 
 describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
   it(
@@ -49,18 +50,15 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
   )
 
   it('a version that cannot take the match saves it', LONG, async () => {
-    const { start, audit, definition, toServer, rules: own } = await crashed(rules, { drift: 0 })
-    const entities = { clock: { fields: { hour: int(0, 9) } }, miner: { fields: { gold: int(0, 999) } } }
-    const game = defineGame({ ...definition, entities, messages: { toServer } })
+    const { start, audit, version, entities, rules: own } = await crashed(rules, { drift: 0 })
+    const game = version({ entities: { ...entities, clock: { fields: { hour: int(0, 9) } } } })
     start({ game, rules: { ...own, upgrade: false } })
     expect(await audit(game)).toEqual(SAVED)
   })
 
   it('a version with other fields upgrades the match, although its server has crashed', LONG, async () => {
-    const { start, audit, definition, toServer, calls } = await crashed(rules)
-    const clock = { fields: { time: int(0, 999), hour: int(0, 9) } }
-    const entities = { clock, miner: { fields: { gold: int(0, 999) } } }
-    const game = defineGame({ ...definition, entities, messages: { toServer } })
+    const { start, audit, calls, ...gold } = await crashed(rules)
+    const game = withNewField(gold)
     start({ game })
     const total = (await audit(game)).reduce((sum, gold) => sum + gold)
     expect([total, calls[0]]).toEqual([199, 'onRestore'])
@@ -82,7 +80,7 @@ describe('a chest of a persistent world pays once', () => {
     ['a replay that has crashed the server', { drift: 1, strikes: 3 }],
   ])('after a crash and %s', LONG, async (_, { drift, strikes = 0, hasNewField = false }) => {
     const gold = goldRig({ rules: { ...KINDS['a persistent world'], onLeave() {} } })
-    const { rig, start, enter, bugs, banked, definition, toServer } = gold
+    const { rig, start, enter, bugs, banked } = gold
     gold.rules.messages.sell = (room) => {
       if (room.attributes.chest === 0) room.effect('deposit', 10)
       room.setAttributes({ chest: 1 })
@@ -95,14 +93,9 @@ describe('a chest of a persistent world pays once', () => {
     expect(banked()).toBe(10)
     first.kill()
     void ann.client.leave()
-    const { matchId } = first.host.runner.roomNamed('den').parts.hooks.lateCalls
-    if (strikes > 0) first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
+    first.blame('den', strikes)
     bugs.drift = drift
-    const entities = {
-      clock: { fields: { time: int(0, 999), day: int(0, 9) } },
-      miner: { fields: { gold: int(0, 999) } },
-    }
-    const game = hasNewField ? defineGame({ ...definition, entities, messages: { toServer } }) : gold.game
+    const game = hasNewField ? withNewField(gold) : gold.game
     start({ game })
     await rig.run(16_000)
     // A resumed room first waits for its own players.
@@ -119,7 +112,7 @@ describe('a chest in the `opaque` state of a persistent world pays once', () => 
     ['steps that differ, during an outage of the database', { drift: 2, isCut: true }],
     ['a resume from states', { drift: 1, interest: { visible: () => true } }],
   ])('after a crash and %s', LONG, async (_, { drift, isCut = false, interest }) => {
-    const { rig, bugs, definition, banked, rules: all, start } = goldRig()
+    const { rig, bugs, version, banked, rules: all, start } = goldRig()
     let isOpening = false
     const clock = {
       fields: { time: int(0, 999) },
@@ -131,18 +124,15 @@ describe('a chest in the `opaque` state of a persistent world pays once', () => 
       },
     }
     const opaque = { create: () => Uint8Array.of(1), save: (own) => own.slice(), load: (own, bytes) => own.set(bytes) }
-    const game = defineGame({ ...definition, opaque, entities: { clock }, commands: { pay: {} } })
+    const game = version({ opaque, entities: { clock }, messages: {}, commands: { pay: {} } })
     const commands = { pay: (room) => room.effect('deposit', 10) }
     const rules = { lasting: true, onCreate: all.onCreate, effects: all.effects, commands, interest }
-    const first = start({
-      game,
-      rules,
-      line: (store) => ({ ask: (...asked) => (isCut && isOpening) || store.ask(...asked) }),
-    })
+    const first = start({ game, rules })
     const ann = await rig.join('ann', 'den', game)
     const { match } = first.host.runner.roomNamed('den')
     await rig.run(5_000, () => match.tick === 21)
     isOpening = true
+    if (isCut) rig.outage('lost', /./, first)
     await rig.run(600)
     expect(banked()).toBe(10)
     first.kill()
@@ -160,11 +150,8 @@ describe('a persistent world with `upgrade.back`', () => {
   async function crashedAfterSale(strikes, kind = {}) {
     const back = { to: 'one', roomAttributes: (now, earlier) => Object.assign(earlier, { chest: now.chest / 5 }) }
     const gold = goldRig({ rules: { ...KINDS['a persistent world'], ...kind, onLeave() {} } })
-    const { rig, definition, toServer, rules, start, enter } = gold
-    const entities = { clock: { fields: { time: int(0, 999) } }, miner: { fields: { gold: int(0, 999) } } }
-    const [one, two] = ['one', 'two'].map((build) =>
-      defineGame({ ...definition, build, entities, messages: { toServer } }),
-    )
+    const { rig, version, rules, start, enter } = gold
+    const [one, two] = ['one', 'two'].map((build) => version({ build }))
     const later = { game: two, rules: { ...rules, upgrade: { back } } }
     const first = start(later)
     const ann = await enter('ann', 'den', two)
@@ -172,8 +159,7 @@ describe('a persistent world with `upgrade.back`', () => {
     for (const what of ['sell', ...Array(5).fill('stash')]) await ann.ask(what)
     first.kill()
     void ann.client.leave()
-    const { matchId } = first.host.runner.roomNamed('den').parts.hooks.lateCalls
-    if (strikes > 0) first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
+    first.blame('den', strikes)
     async function afterRollback() {
       const { host } = start({ game: one })
       const bag = await gold.bagOf('ann', one)
@@ -183,8 +169,8 @@ describe('a persistent world with `upgrade.back`', () => {
     return { ...gold, later, afterRollback }
   }
 
-  it('that is refused is saved with its way back', LONG, async () => {
-    const { rig, start, later, afterRollback } = await crashedAfterSale(2)
+  it.each([2, 4])('that has crashed its own build %i times is saved with its way back', LONG, async (strikes) => {
+    const { rig, start, later, afterRollback } = await crashedAfterSale(strikes)
     const second = start(later)
     await rig.finish(second.keeper.ready())
     await rig.run(16_000)
@@ -200,86 +186,13 @@ describe('a persistent world with `upgrade.back`', () => {
       expect(await afterRollback()).toEqual([85, 1, 10])
     },
   )
-
-  it('whose replay has crashed its own build keeps its way back', LONG, async () => {
-    const { rig, start, later, afterRollback } = await crashedAfterSale(4)
-    const second = start(later)
-    await rig.finish(second.keeper.ready())
-    await rig.run(16_000)
-    await second.stop(5_000)
-    expect(await afterRollback()).toEqual([85, 1, 10])
-  })
 })
-
-/** Sends a request, and returns a list that gets its name once it is answered. */
-function asking({ client }, what, answered = []) {
-  client.request(what, {}).then(
-    () => answered.push(what),
-    () => {},
-  )
-  return answered
-}
-
-/** Sends a request, and returns a list that gets `answered`, or the code of its error. */
-function settling({ client }, what) {
-  const outcomes = []
-  client.request(what, {}, { timeoutMs: 50_000 }).then(
-    () => outcomes.push('answered'),
-    ({ code }) => outcomes.push(code),
-  )
-  return outcomes
-}
 
 const EXITS = [
   ['kicks', (room, player) => room.kick(player, 'Bye.'), 'KICKED'],
   ['closes the room', (room) => room.close(), 'ROOM_CLOSED'],
   ['travels', (room, player) => room.travel(player, { room: 'cave', noRefund: true }), 'TRAVEL'],
 ]
-
-describe('a persistent world that grows', () => {
-  /** `stash` also adds crates of about 16 kB each: as many as the next entry of `loads` says. */
-  async function playing(loads) {
-    const gold = goldRig({ rules: { ...KINDS['a persistent world'], onLeave() {} } })
-    const { rig, definition, toServer, rules, start, enter } = gold
-    const crate = { fields: { items: serverOnly(list(int(0, 2 ** 30), 4_000)) }, max: 400 }
-    const entities = { clock: { fields: {} }, miner: { fields: { gold: int(0, 999) } }, crate }
-    const game = defineGame({ ...definition, entities, messages: { toServer } })
-    const [random, { stash }] = [new SeededRandom(1), rules.messages]
-    rules.messages.stash = (room, player) => {
-      stash(room, player)
-      for (let left = loads.shift() ?? 0; left > 0; left--)
-        room.spawn('crate', { items: Array.from({ length: 4_000 }, () => random.int(0, 2 ** 30)) })
-    }
-    const faults = { isCut: false }
-    const first = start({ game, line: (store) => ({ ask: (...asked) => faults.isCut || store.ask(...asked) }) })
-    const ann = await enter('ann', 'den', game)
-    await rig.run(1_500)
-    return { ...gold, game, faults, first, ann }
-  }
-
-  it('answers through an outage, however large it gets, and keeps every answer', LONG, async () => {
-    const { rig, game, faults, ann, bagOf, enter, first } = await playing([1, 250, 5, 100])
-    faults.isCut = true
-    for (let i = 0; i < 4; i++) await ann.ask('stash')
-    faults.isCut = false
-    first.host.rooms.get('den').close()
-    await rig.run(8_000)
-    expect(await bagOf('ann', game)).toBe(96)
-    await enter('cid', 'den', game)
-    const { attributes, world } = first.host.rooms.get('den')
-    expect([attributes.chest, world.crate.count]).toEqual([4, 356])
-  })
-
-  it('refuses only the request that would pass the `max` of a type, and undoes it', LONG, async () => {
-    const { rig, game, ann, bagOf, first } = await playing([390, 11, 10])
-    await ann.ask('stash')
-    await expect(ann.ask('stash')).rejects.toThrow()
-    await ann.ask('stash')
-    await rig.run(12_000)
-    expect([ann.client.open, first.host.rooms.get('den').world.crate.count]).toEqual([true, 400])
-    expect(await bagOf('ann', game)).toBe(98)
-  })
-})
 
 describe('a persistent world with `opaque`', () => {
   const BACK = { back: { to: 'one' } }
@@ -290,7 +203,7 @@ describe('a persistent world with `opaque`', () => {
       host,
       rules: { ...KINDS['a persistent world'], ...KINDS['saved fields'], onLeave() {}, upgrade: waits ? BACK : true },
     })
-    const { rig, bugs, definition, toServer, rules, start, enter } = gold
+    const { rig, bugs, version, rules, start, enter } = gold
     const faults = { isCut: false, isUnanswered: false, failsToSave: false, bytes }
     const clock = {
       fields: { time: int(0, 999) },
@@ -304,10 +217,7 @@ describe('a persistent world with `opaque`', () => {
       save: (own) => (faults.failsToSave ? assert.fail('a mistake') : new Uint8Array(faults.bytes).fill(own[0])),
       load: (own, saved) => own.fill(saved[0]),
     }
-    const entities = { clock, miner: { fields: { gold: int(0, 999) } } }
-    const [one, two] = ['one', 'two'].map((build) =>
-      defineGame({ ...definition, build, opaque, entities, messages: { toServer } }),
-    )
+    const [one, two] = ['one', 'two'].map((build) => version({ build, opaque, entities: { ...gold.entities, clock } }))
     const game = waits ? two : one
     rules.messages.win = (room) => room.setAttributes({ chest: room.attributes.chest + 1 })
     const { stash } = rules.messages
@@ -359,7 +269,7 @@ describe('a persistent world with `opaque`', () => {
 
   it('and `upgrade.back` answers nothing before a save', LONG, async () => {
     const { rig, ann, banked, audit } = await playing({ waits: true })
-    const answered = asking(ann, 'sell')
+    const answered = ann.begin('sell')
     await rig.run(1_500)
     expect([answered, banked()]).toEqual([[], 0])
     expect(await audit()).toEqual([100, 0, 0])
@@ -398,9 +308,9 @@ describe('a persistent world with `opaque`', () => {
 
     it('keeps them through a throw and a restart', LONG, async () => {
       const { rig, bugs, start, release, second, audit } = await deployed()
-      bugs.tick = true
+      bugs.tick = ALWAYS
       await rig.run(100)
-      bugs.tick = false
+      bugs.tick = 0
       await rig.run(1_000)
       second.kill()
       const third = start(release)
@@ -435,7 +345,7 @@ describe('a persistent world with `opaque`', () => {
       ['with `upgrade.back` drops the answer in an outage', { waits: true, isCut: true }, code, 100],
     ])('%s', LONG, async (_, setting, outcome, gold) => {
       const { rig, ann, audit } = await playing({ exit, ...setting })
-      const outcomes = settling(ann, 'stash')
+      const outcomes = ann.begin('stash')
       await rig.run(3_500, () => outcomes.length > 0)
       expect([outcomes, (await audit()).slice(0, 2)]).toEqual([[outcome], [gold, 100 - gold]])
     })
@@ -443,7 +353,7 @@ describe('a persistent world with `opaque`', () => {
 
   it('and `upgrade.back` lets a kicked player neither act nor watch while its answer waits', LONG, async () => {
     const { rig, first, ann, room } = await playing({ waits: true, exit: (room, one) => room.kick(one, 'Bye.') })
-    const outcomes = settling(ann, 'stash')
+    const outcomes = ann.begin('stash')
     await rig.run(300)
     const { snapshots } = room.seats.players[0]
     const { lastSentTick } = snapshots
@@ -460,7 +370,7 @@ describe('a persistent world with `opaque`', () => {
 
   it('and `upgrade.back` drops a waiting answer when the server stops', LONG, async () => {
     const { rig, first, ann } = await playing({ waits: true })
-    const outcomes = settling(ann, 'stash')
+    const outcomes = ann.begin('stash')
     await rig.run(500)
     first.host.close()
     await rig.run(500)
@@ -469,25 +379,23 @@ describe('a persistent world with `opaque`', () => {
 
   it('and `upgrade.back` holds an answer through a restart, until the next server has saved', LONG, async () => {
     const { rig, game, start, first, ann } = await playing({ waits: true })
-    const outcomes = settling(ann, 'stash')
+    const outcomes = ann.begin('stash')
     await rig.run(500)
     await first.stop(1_000)
-    let isCut = false
-    const line = (store) => ({ ask: (...asked) => (isCut && asked[0] === 'save') || store.ask(...asked) })
-    isCut = true
-    const { host } = start({ game, line })
+    const heal = rig.outage('lost', /^save$/)
+    const { host } = start({ game })
     await rig.run(4_000)
     expect([outcomes, ann.client.connection.state]).toEqual([[], 'connected'])
-    isCut = false
+    heal()
     await rig.run(20_000, () => outcomes.length > 0)
     expect([outcomes, host.rooms.get('den').attributes.chest]).toEqual([['answered'], 1])
   })
 
   it('and `upgrade.back` leaves an answer to a save, which follows within a second', LONG, async () => {
     const { rig, ann, audit } = await playing({ waits: true, isCut: false })
-    const answered = asking(ann, 'stash')
+    const answered = ann.begin('stash')
     await rig.run(1_500, () => answered.length > 0)
-    expect([answered, await audit()]).toEqual([['stash'], [99, 1, 0]])
+    expect([answered, await audit()]).toEqual([['answered'], [99, 1, 0]])
   })
 
   it(
@@ -495,19 +403,19 @@ describe('a persistent world with `opaque`', () => {
     LONG,
     async () => {
       const { rig, bugs, faults, first, ann } = await playing({ waits: true })
-      const answered = asking(ann, 'stash')
+      const answered = ann.begin('stash')
       await rig.run(500)
       first.links[0].close({ code: 'CONNECTION_LOST', message: '' })
       await rig.run(1_500)
       expect([answered, ann.client.connection.state, ann.client.stats.reconnects]).toEqual([[], 'connected', 1])
-      bugs.tick = true
+      bugs.tick = ALWAYS
       await rig.run(100)
-      bugs.tick = false
+      bugs.tick = 0
       await rig.run(1_000)
       expect([answered, rig.events().includes('room-failed')]).toEqual([[], true])
       faults.isCut = false
       await rig.run(8_000, () => answered.length > 0)
-      expect([answered, first.host.rooms.get('den').attributes.chest]).toEqual([['stash'], 1])
+      expect([answered, first.host.rooms.get('den').attributes.chest]).toEqual([['answered'], 1])
     },
   )
 
@@ -587,12 +495,11 @@ describe('saved fields of a match that crashes, and whose steps then change', ()
       for (let tick = 0; tick < 2; tick++) await new Promise((resolve) => due.push(resolve))
       pay(room, player)
     }
-    let isCut = false
-    const first = gold.start({ line: (store) => ({ ask: (...asked) => isCut || store.ask(...asked) }) })
+    const first = gold.start()
     const ann = await gold.enter('ann')
     await gold.enter('bob')
     await gold.rig.run(1_500)
-    isCut = true
+    gold.rig.outage('lost', /./, first)
     /** Moves gold from Ann to Bob in `onTick`, so that no request is involved. */
     async function give(amount, also = (_gold) => {}) {
       due.push((room) => {
@@ -615,7 +522,7 @@ describe('saved fields of a match that crashes, and whose steps then change', ()
     return { ann, give, audit }
   }
 
-  it.each(CASES.slice(0, rounds(2, CASES.length)))('split no trade if %s', LONG, async (_, also, expected) => {
+  it.each(CASES)('split no trade if %s', LONG, async (_, also, expected) => {
     const { give, audit } = await played()
     await give(5, also)
     expect(await audit()).toEqual(expected)

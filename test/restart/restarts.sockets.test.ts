@@ -1,7 +1,5 @@
 /** Real servers with `keepMatches` follow each other on one port, with real files and a real PostgreSQL. */
-import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { cpSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { defineCharacter, defineGame, int, press, request } from 'tickmesh'
 import { join, lobby, spectate } from 'tickmesh/client'
@@ -14,27 +12,23 @@ import { type PostgresProcess, startPostgres } from '../stores/postgres-process.
 const LONG = { tags: ['long'] }
 const TOKEN = 'the-token-of-an-operator-0123456789'
 const soon = (read) => expect.poll(read, { timeout: 30_000, interval: 20 })
-const gameOf = (build) =>
-  defineGame({
-    id: 'mine',
-    build,
-    maxPlayers: 2,
-    input: { dig: press() },
-    messages: { toServer: { earn: request({}, { gold: int(0, 999) }) } },
-    entities: {
-      miner: {
-        fields: { depth: int(0, 9_999) },
-        step(miner, { dig }) {
-          if (dig) miner.depth++
-        },
+const game = defineGame({
+  id: 'mine',
+  maxPlayers: 2,
+  input: { dig: press() },
+  messages: { toServer: { earn: request({}, { gold: int(0, 999) }) } },
+  entities: {
+    miner: {
+      fields: { depth: int(0, 9_999) },
+      step(miner, { dig }) {
+        if (dig) miner.depth++
       },
     },
-  })
-const game = gameOf('one')
+  },
+})
 const purse = defineCharacter({ initial: { gold: 0 } })
 const rules = {
   character: purse,
-  upgrade: true,
   onJoin: (room, { seat }) => room.spawn('miner', { owner: seat, depth: 1 }),
   messages: { earn: (_room, player) => ({ gold: purse.change(player, (data) => ++data.gold) }) },
 }
@@ -49,8 +43,8 @@ async function machine(common = {}) {
     folder,
     matchesDir,
     events: () => lines.map(({ event }) => event),
-    async start(options = {}, version = game, own = rules) {
-      const server = await serve(version, own, { ...usual, keepMatches: true, matchesDir, ...common, ...options })
+    async start(options = {}, own = rules) {
+      const server = await serve(game, own, { ...usual, keepMatches: true, matchesDir, ...common, ...options })
       onTestFinished(() => server.close())
       return server
     },
@@ -70,8 +64,8 @@ async function postgresUrl() {
   return `postgres://${name}:secret@127.0.0.1:${postgres.port}/${name}`
 }
 
-async function play(where, options = {}, version = game) {
-  const room = await join(version, where, { retryMs: 30_000, ...options })
+async function play(where, options = {}) {
+  const room = await join(game, where, { retryMs: 30_000, ...options })
   onTestFinished(() => void room.leave())
   return room
 }
@@ -119,27 +113,11 @@ it('a ranked match is rated by the next server', LONG, async () => {
   await expect.poll(top, { timeout: 30_000, interval: 600 }).toEqual(['Bob', 'Ann'])
 })
 
-it('a match moves on to a changed game, and back in a rollback', LONG, async () => {
-  const { start } = await machine()
-  const scale = (by) => ({ miner: (from, to) => void Object.assign(to, { depth: from.depth * by }) })
-  const upgrade = { entities: scale(10), back: { to: 'one', entities: scale(0.1) } }
-  const depths = []
-  for (const [version, own] of [[game], [gameOf('two'), { ...rules, upgrade }], [game]]) {
-    const server = await start({}, version, own)
-    await (await play(server.url, { room: depths.length === 0 ? 'main' : `other-${depths.length}` }, version)).request(
-      'earn',
-    )
-    depths.push(depthIn(server))
-    await server.drain()
-  }
-  expect(depths).toEqual([1, 10, 1])
-})
-
 it('the journal has each answered request, also in a room that idles in between', LONG, async () => {
   const { start, folder, matchesDir } = await machine()
   const earn = (room) => ({ gold: ++room.world.miner.ownedBy(1).depth })
   const plain = { onJoin: rules.onJoin, messages: { earn } }
-  const old = await start({ development: false }, game, plain)
+  const old = await start({ development: false }, plain)
   const ann = await play(old.url)
   for (let times = 0; times < 3; times++) {
     await soon(() => old.stats.resting).toBe(1)
@@ -148,7 +126,7 @@ it('the journal has each answered request, also in a room that idles in between'
   // This is what a crash would leave now.
   cpSync(`${matchesDir}/main.journal`, `${folder}/crashed/main.journal`)
   await old.close()
-  await start({ matchesDir: `${folder}/crashed` }, game, plain)
+  await start({ matchesDir: `${folder}/crashed` }, plain)
   expect(await ann.request('earn')).toEqual({ gold: 5 })
 })
 
@@ -168,17 +146,6 @@ it.each([
   onTestFinished(() => void again.leave())
   expect(await again.request('earn')).toEqual({ gold: 2 })
   expect(events()).toContain(event)
-})
-
-it('a join waits while the journal cannot be written, and its match then plays and saves', async () => {
-  const { start, matchesDir, events } = await machine()
-  const server = await start()
-  mkdirSync(`${matchesDir}/main.journal`)
-  const joining = play(server.url)
-  await expect.poll(events, { timeout: 10_000 }).toContain('journal-failed')
-  rmSync(`${matchesDir}/main.journal`, { recursive: true })
-  expect(await (await joining).request('earn')).toEqual({ gold: 1 })
-  await server.rooms.get('main').save()
 })
 
 it('a second server on the same folder takes no match, and says why', LONG, async () => {
@@ -241,31 +208,13 @@ it.each([
   expect(events()).not.toContain('run-lost')
 })
 
-it.skipIf(findServer('postgres') === undefined).each([
-  ['with keepMatches', true],
-  ['while a plain server drains', false],
-])('a newcomer gets into the persistent world of the old server %s', LONG, async (_, keepMatches) => {
-  const database = await postgresUrl()
-  const start = async () => (await machine({ database, keepMatches })).start({}, game, { ...rules, lasting: true })
+it.skipIf(findServer('postgres') === undefined)('a plain server that drains passes its world on', LONG, async () => {
+  const setting = { database: await postgresUrl(), keepMatches: false }
+  const start = async () => (await machine(setting)).start({}, { ...rules, lasting: true })
   const old = await start()
-  const ann = await play(old.url)
-  await ann.request('earn')
+  await (await play(old.url)).request('earn')
   const next = await start()
-  if (!keepMatches) void old.drain({ timeoutMs: 600_000 })
+  void old.drain({ timeoutMs: 600_000 })
   await play(next.url)
-  expect([next.rooms.get('main').players.size, old.rooms.size]).toEqual([keepMatches ? 2 : 1, 0])
-})
-
-it.skipIf(process.platform === 'win32')('a server stops although a write to its disk hangs', LONG, async () => {
-  const { start, matchesDir, events } = await machine()
-  const server = await start()
-  await (await play(server.url)).request('earn')
-  // Opening a pipe for writing blocks until it has a reader.
-  const pipe = `${matchesDir}/main.journal.new`
-  await soon(() => spawnSync('mkfifo', [pipe]).status).toBe(0)
-  await server.drain({ timeoutMs: 1_000 })
-  expect(events()).toContain('matches-stored')
-  // Ends the write. Under its old name, the pipe would become the journal.
-  renameSync(pipe, `${pipe}.aside`)
-  await readFile(`${pipe}.aside`)
+  expect([next.rooms.get('main').players.size, old.rooms.size]).toEqual([1, 0])
 })

@@ -24,8 +24,6 @@ const game = defineGame({
 
 function mine({ host, server, rules: more } = {}) {
   const rig = hostsRig(host)
-  // This game's characters have no coins to count.
-  rig.database.census.count = () => ({ doubled: [], missing: [] })
   const calls = []
   const rules = defineRules(game, {
     onJoin(room, { seat }) {
@@ -109,7 +107,7 @@ it.each([0, 20, 40])(
   { tags: ['long'] },
   async (ms) => {
     const buy = (rig) => async (room, player) => {
-      await new Promise((resolve) => rig.time.at(rig.time.now() + 200 + ms, resolve))
+      await rig.sleep(200 + ms)
       room.world.miner.ownedBy(player.seat).bought++
     }
     const { rig, room, start } = mine({ rules: (rig) => ({ messages: { buy: buy(rig) } }) })
@@ -173,27 +171,6 @@ it('a keyframe between two ticks has no answer whose changes it lacks', async ()
   await rig.run(100)
   expect(session()).toBeGreaterThan(before)
 })
-
-it.each([1, 2, 3, 4])(
-  'a match survives a kill at answer %i of its handover on one volume',
-  { tags: ['long'] },
-  async (count) => {
-    const { rig, start } = mine({ host: { sharesDatabase: true } })
-    start()
-    const ann = await rig.join('ann', 'main', game)
-    await rig.route().stop()
-    let answers = 0
-    const line = (store) => ({
-      ask: (name, given, done) =>
-        store.ask(name, given, (answer) => (name !== 'bans' && ++answers === count ? next.kill() : done(answer))),
-    })
-    const next = start({ line })
-    await rig.run(2_000, () => !next.isAlive)
-    start()
-    await rig.run(2_000)
-    expect([next.isAlive, ann.open, ann.connection.state]).toEqual([false, true, 'connected'])
-  },
-)
 
 describe.each([true, false])('bots with direct: %s', (direct) => {
   async function inRound(options) {

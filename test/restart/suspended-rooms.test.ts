@@ -14,34 +14,34 @@ import { ServerMetrics } from '../../server/src/operations/server-metrics.ts'
 import { testHash } from '../../server/test/cluster/lobby/lobby-net.ts'
 import { readPrometheus } from '../../server/test/operations/prometheus-text.ts'
 import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
-import { marketRig } from './market-rig.ts'
+import { ALWAYS } from './gold-game.ts'
+import { ALL_PAID, annPlays } from './gold-rig.ts'
 
 const ACTIONS = { ...OVERVIEW_ACTIONS, ...ROOM_VIEW_ACTIONS, ...OPERATOR_ACTIONS }
-const ALL_PAID = ['10 gold', 'result', 'sword']
 
 /** Ann has sold a sword, and plays on a new release. */
 async function deployed(setting = {}) {
-  const market = await marketRig({ codeHash: 'good', spectators: {}, ...setting })
-  const { rig, game, bugs } = market
-  await market.ann.ask('sell')
-  await market.first.stop()
-  const timer = { nowMs: () => rig.time.now(), wakeAt: (ms, run) => rig.time.at(ms, run) }
+  const gold = await annPlays({ codeHash: 'good', spectators: {}, ...setting })
+  const { rig, game, bugs } = gold
+  await gold.ann.ask('sell')
+  await gold.first.stop()
+  const { timer } = rig
   const around = { timer, log() {}, entropy: () => rig.random.uint32(), wallMs: timer.nowMs }
   const lobby = new StandaloneLobby({ ...around, hash: testHash, maxPlayers: game.maxPlayers })
-  const { host, stop } = market.start({ codeHash: 'bad', wallMs: timer.nowMs, ...lobby.hostOptions })
+  const { host, stop } = gold.start({ codeHash: 'bad', wallMs: timer.nowMs, ...lobby.hostOptions })
   lobby.start(host)
   await rig.run(3_000)
   const health = () => ({ seconds: 60, events: [], lateInputs: 0, corrections: 0, errors: 0, outsideCluster: false })
   const context = { host, health, chores: { when: (_, run) => run() ?? true } }
   return {
-    ...{ ...market, host },
+    ...{ ...gold, host },
     act: (name, args = {}) => ACTIONS[name].run(args, { ...context, room: host.runner.roomNamed('den') }),
     async hold() {
-      bugs.tick = Number.POSITIVE_INFINITY
+      bugs.tick = ALWAYS
       await rig.run(10_000, () => rig.events().includes('room-held'))
       bugs.tick = 0
     },
-    rollBack: () => stop().then(() => market.start()),
+    rollBack: () => stop().then(() => gold.start()),
   }
 }
 
@@ -82,7 +82,7 @@ it('a single server whose release is failing says so, and stays ready for the pl
     act('overview.shard').faults[0],
   ]
   expect(await shown()).toEqual(['ready', 0, undefined])
-  bugs.onTick = Number.POSITIVE_INFINITY
+  bugs.onTick = ALWAYS
   await rig.run(10_000, () => host.stats.held === 2)
   const why = '2 of 2 rooms have kept failing since the deploy'
   expect(await shown()).toEqual([
@@ -97,11 +97,9 @@ describe('a release that admits no one', { tags: ['long'] }, () => {
   const mistake = () => JSON.parse('a mistake')
   /** Bob, Cat and Dan have played before. The new release has these changes to its rules. */
   async function lockedOut(changes) {
-    const { rig, rules, first, start, enter } = await marketRig({ codeHash: 'good' })
+    const { rig, rules, first, start, enter } = await annPlays({ codeHash: 'good' })
     for (const name of ['bob', 'cat', 'dan']) {
-      const { client, ask } = await enter(name)
-      await ask('sell')
-      await rig.finish(client.leave())
+      await rig.finish((await enter(name)).client.leave())
     }
     await first.stop()
     const { host } = start({ codeHash: 'bad', wallMs: () => rig.time.now(), rules: { ...rules, ...changes } })
@@ -143,9 +141,8 @@ describe('rooms that fail before their first tick', { tags: ['long'] }, () => {
   async function failingStarts(hook, error = new Error('a mistake')) {
     const fault = { isOn: false }
     const rules = {
-      [hook](room) {
+      [hook]() {
         if (fault.isOn) throw error
-        if (hook === 'onCreate') room.spawn('clock', {})
       },
     }
     const { host, enter } = await deployed({ rules })
@@ -196,7 +193,7 @@ describe('a suspended room', { tags: ['long'] }, () => {
     expect(ann.closed).toBeUndefined()
     act('room.close')
     await rig.run(5_000)
-    expect([ann.closed, booked(), await saved()]).toEqual(['ROOM_CLOSED', ALL_PAID, { swords: 4, gold: 0 }])
+    expect([ann.closed, booked(), await saved()]).toEqual(['ROOM_CLOSED', ALL_PAID, 0])
   })
 
   it('is passed over by quick match, and ends for a player who asks the lobby for it', async () => {
@@ -217,13 +214,11 @@ describe('a suspended room', { tags: ['long'] }, () => {
     await expect(enter()).rejects.toMatchObject({ code: 'NOT_READY' })
     await rig.run(2_500)
     const bob = await enter()
-    expect([await rig.finish(bob.request('look', {})), booked()]).toEqual([{ swords: 5, gold: 0 }, ALL_PAID])
+    expect([await rig.finish(bob.request('look', {})), booked()]).toEqual([{ gold: 100 }, ALL_PAID])
   })
 
   it.each([true, false])('keeps the seats of its bots, which leave it alone (direct: %s)', async (direct) => {
-    const { rig, game, host, hold, rollBack, calls } = await deployed({
-      rules: { onLeave: () => calls.push('onLeave') },
-    })
+    const { rig, game, host, hold, rollBack, calls } = await deployed()
     let [asked, played] = [0, 0]
     const bots = defineBots(game, { fill: 3, direct, mayChange: () => ++asked > 0, play: () => void played++ })
     const setting = { scheduler: rig.time, random: () => 0.5, report: expect.unreachable }

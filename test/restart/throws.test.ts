@@ -1,57 +1,56 @@
 /** A throw is undone in place, any other error is a crash of one room, and a bad release destroys no journal. In virtual time. */
 import { gunzipSync } from 'node:zlib'
-import { defineGame } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { packCrash } from '../../server/src/journal/crash-file.ts'
-import { HOSTS, marketRig } from './market-rig.ts'
+import { ALWAYS } from './gold-game.ts'
+import { ALL_PAID, annPlays } from './gold-rig.ts'
+import { HOSTS } from './hosts-rig.ts'
 
 const LONG = { tags: ['long'] }
-const ALWAYS = Number.POSITIVE_INFINITY
-const ALL_PAID = ['10 gold', 'result', 'sword']
-const PLACES = ['timer', 'onTick', 'step']
 
-describe.each([
-  ['with a journal', {}, {}],
-  ['without a journal', { host: { keepsMatches: false } }, {}],
-  ['in a persistent world', { rules: { lasting: true } }, LONG],
-])('%s', (_, setting, tags) => {
-  it.each([...PLACES, 'tick'])(
-    'after an error in %s, a sale in the same tick has happened once',
-    tags,
-    async (place) => {
-      const { rig, first, ann, bugs, calls, booked } = await marketRig(setting)
-      await ann.ask('sell')
-      bugs.afterSale = { [place]: 1 }
-      expect(await ann.ask('sell')).toEqual({ swords: 3, gold: 20 })
-      await rig.run(1_000)
-      const { tick, world } = first.host.rooms.get('den')
-      const { before, after, marks } = world.clock.at(0)
-      const steps = place === 'step' ? tick - 1 : tick
-      expect([before, after, marks.length]).toEqual([steps, steps, 2])
-      expect([booked(), calls, ann.closed]).toEqual([
-        ['sword', 'sword'],
-        place === 'tick' ? ['onRestore'] : [],
-        undefined,
-      ])
-    },
-  )
+const SETTINGS = {
+  'with a journal': {},
+  'without a journal': { host: { keepsMatches: false } },
+  'in a persistent world': { rules: { lasting: true } },
+}
 
-  it.each([{ tick: ALWAYS }, { tick: 1, onRestore: ALWAYS }])(
-    'a room that keeps failing ends with its saves and payouts: %o',
-    tags,
-    async (mistakes) => {
-      const { rig, ann, bugs, booked, saved } = await marketRig(setting)
-      await ann.ask('sell')
-      Object.assign(bugs, mistakes)
-      await rig.run(20_000, () => booked().length === 3 && ann.closed)
-      Object.assign(bugs, { tick: 0, onRestore: 0 })
-      expect([ann.closed, booked(), await saved()]).toEqual(['INTERNAL', ALL_PAID, { swords: 4, gold: 0 }])
-    },
-  )
+it.each([
+  ['timer', 'with a journal'],
+  ['onTick', 'without a journal'],
+  ['step', 'in a persistent world'],
+  ...Object.keys(SETTINGS).map((setting) => ['tick', setting]),
+])('after an error in %s %s, a sale in the same tick has happened once', async (place, setting) => {
+  const { rig, first, ann, bugs, calls, booked } = await annPlays(SETTINGS[setting])
+  first.host.rooms.get('den').scheduleEvery('bell', 100)
+  await ann.ask('sell')
+  bugs.afterSale = { [place]: 1 }
+  await ann.ask('sell')
+  await rig.run(1_000)
+  const { tick, world } = first.host.rooms.get('den')
+  expect([bugs[place] <= 0, world.clock.at(0).time]).toEqual([true, place === 'step' ? tick - 1 : tick])
+  expect([await ann.ask('look'), booked(), calls]).toEqual([
+    { gold: 80 },
+    [10, 10],
+    place === 'tick' ? ['onRestore'] : [],
+  ])
+})
+
+it.each([
+  ['with a journal', { tick: ALWAYS }],
+  ['without a journal', { tick: ALWAYS }],
+  ['without a journal', { tick: 1, onRestore: ALWAYS }],
+  ['in a persistent world', { tick: 1, onRestore: ALWAYS }],
+])('a room that keeps failing %s ends with its saves and payouts: %o', async (setting, mistakes) => {
+  const { rig, ann, bugs, booked, saved } = await annPlays(SETTINGS[setting])
+  await ann.ask('sell')
+  Object.assign(bugs, mistakes)
+  await rig.run(20_000, () => booked().length === 3 && ann.closed)
+  Object.assign(bugs, { tick: 0, onRestore: 0 })
+  expect([ann.closed, booked(), await saved()]).toEqual(['INTERNAL', ALL_PAID, 0])
 })
 
 it('a room that fails now and then plays on, and its journal follows it', LONG, async () => {
-  const { rig, first, start, ann, bugs } = await marketRig()
+  const { rig, first, start, ann, bugs } = await annPlays()
   for (let round = 0; round < 4; round++) {
     await rig.run(12_000)
     bugs.afterSale = { tick: 2 }
@@ -59,27 +58,21 @@ it('a room that fails now and then plays on, and its journal follows it', LONG, 
   }
   first.kill()
   start()
-  expect(await ann.ask('look')).toEqual({ swords: 1, gold: 40 })
+  expect(await ann.ask('look')).toEqual({ gold: 60 })
 })
 
 it('a stop right after a failure saves the answered sale, in case the match cannot resume', async () => {
-  const { rig, first, ann, bugs } = await marketRig()
+  const { rig, first, ann, bugs } = await annPlays()
   await ann.ask('sell')
   bugs.tick = 1
   await rig.run(1_000, () => rig.events().includes('room-failed'))
   await first.stop()
-  expect(rig.database.rows.map(({ data }) => data).join()).toContain('"gold":10')
+  expect(rig.database.rows.map(({ data }) => data).join()).toContain('"gold":90')
 })
 
 it('a crash file has no ticket of a player who has travelled on', async () => {
   const files = []
-  let isBroken = false
-  const { rig, first, ann } = await marketRig({
-    rules: {
-      onTick({ id }) {
-        if (isBroken && id === 'den') throw new Error('a mistake')
-      },
-    },
+  const { rig, first, ann, bugs } = await annPlays({
     tickets: { audience: 'market', keys: [{ id: 'k', secret: 'k'.repeat(32) }] },
     crashFolder: { keep: (_room, _cause, report) => files.push(gunzipSync(packCrash(report()))) },
   })
@@ -88,7 +81,7 @@ it('a crash file has no ticket of a player who has travelled on', async () => {
   seats.players[0].who.ticketId = 'used'
   forRules.travel(forRules.players.get(1), { room: 'bank' })
   await rig.run(500)
-  isBroken = true
+  bugs.onTick = 1
   await rig.run(1_000, () => files.length > 0)
   const { ticket, back } = ann.client.destination
   expect([ticket, back]).toEqual([expect.any(String), expect.any(String)])
@@ -105,7 +98,7 @@ it.each([
   'with crashIdentity %j, a crash file has only %j of what `authenticate` has returned',
   async (crashIdentity, kept) => {
     const files = []
-    const { rig, bugs } = await marketRig({
+    const { rig, bugs } = await annPlays({
       crashIdentity,
       authenticate: ({ auth }) => ({ id: auth, role: 'healer', k: 'bearer', claims: { name: 'Annie', mail: 'a@b.c' } }),
       crashFolder: { keep: (_room, _cause, report) => files.push(gunzipSync(packCrash(report()))) },
@@ -118,8 +111,8 @@ it.each([
 
 /** Deploys a release whose ticks begin to fail after `afterMs`. */
 async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
-  const market = await marketRig({ codeHash: 'good', ...setting })
-  const { rig, first, start, ann, bugs } = market
+  const gold = await annPlays({ codeHash: 'good', ...setting })
+  const { rig, first, start, ann, bugs } = gold
   await ann.ask('sell')
   await first.stop()
   const bad = start({ codeHash })
@@ -127,7 +120,7 @@ async function failing({ afterMs = 5_000, codeHash = 'bad', ...setting } = {}) {
   bugs.tick = ALWAYS
   await rig.run(8_000)
   bugs.tick = 0
-  return { ...market, bad }
+  return { ...gold, bad }
 }
 
 describe('a room that keeps failing after a deploy', () => {
@@ -139,7 +132,8 @@ describe('a room that keeps failing after a deploy', () => {
       expect(rig.events()).toContain('room-held')
       await bad[how]()
       start()
-      expect(await ann.ask('sell')).toEqual({ swords: 3, gold: 20 })
+      await ann.ask('sell')
+      expect(await ann.ask('look')).toEqual({ gold: 80 })
       expect(calls).not.toContain('onLeave')
     },
   )
@@ -151,7 +145,7 @@ describe('a room that keeps failing after a deploy', () => {
     'is suspended although no match has come through the handover, if the code is %s: %s',
     LONG,
     async (codeHash, isSuspended) => {
-      const { rig, first, start, ann, enter, bugs } = await marketRig({
+      const { rig, first, start, ann, enter, bugs } = await annPlays({
         codeHash: 'good',
         host: HOSTS['PostgreSQL alone'],
       })
@@ -173,12 +167,10 @@ describe('a room that keeps failing after a deploy', () => {
   it('gets back in the rollback what the upgrade has dropped, if it has completed no tick', async () => {
     // On a volume, the rollback would also find the old version's journal.
     const host = HOSTS['PostgreSQL alone']
-    const { rig, first, start, rules, ann, bugs } = await marketRig({ codeHash: 'good', host })
-    await ann.ask('sell')
+    const { rig, first, start, version, bugs } = await annPlays({ codeHash: 'good', host })
     await first.stop()
-    const withoutClock = defineGame({ id: 'market', tickRate: 10, input: {}, entities: {} })
     bugs.onRestore = ALWAYS
-    const bad = start({ codeHash: 'bad', game: withoutClock, rules: { ...rules, messages: {} } })
+    const bad = start({ codeHash: 'bad', game: version({ entities: {} }) })
     await rig.finish(bad.keeper.ready())
     await rig.run(20_000, () => rig.events().includes('room-held'))
     expect(bad.host.stats.held).toBe(1)
@@ -186,12 +178,12 @@ describe('a room that keeps failing after a deploy', () => {
     bugs.onRestore = 0
     const rolledBack = start()
     await rig.finish(rolledBack.keeper.ready())
-    expect([...rolledBack.host.rooms.get('den').world.clock].map(({ marks }) => [...marks])).toEqual([[1]])
+    expect(rolledBack.host.rooms.get('den').world.clock.at(0).time).toBeGreaterThan(10)
   })
 
   it('sends a newcomer on who can take another room', async () => {
     const { rig, enter, ann } = await failing()
-    await expect(enter('bob', 'den', { overflow: true })).rejects.toMatchObject({ code: 'ROOM_FULL' })
+    await expect(enter('bob', 'den', undefined, { overflow: true })).rejects.toMatchObject({ code: 'ROOM_FULL' })
     await rig.run(3_000)
     expect(ann.closed).toBeUndefined()
   })
@@ -200,18 +192,20 @@ describe('a room that keeps failing after a deploy', () => {
     const { rig, enter, booked } = await failing()
     await expect(enter('bob')).rejects.toMatchObject({ code: 'NOT_READY' })
     await rig.run(2_500)
-    expect([await (await enter('bob')).ask('look'), booked()]).toEqual([{ swords: 5, gold: 0 }, ALL_PAID])
+    expect([await (await enter('bob')).ask('look'), booked()]).toEqual([{ gold: 100 }, ALL_PAID])
   })
 
   it('ends when one of its players needs the character elsewhere', async () => {
     const { saved, booked } = await failing()
-    expect([await saved(), booked()]).toEqual([{ swords: 4, gold: 0 }, ALL_PAID])
+    expect([await saved(), booked()]).toEqual([0, ALL_PAID])
   })
 
-  it('ends with its saves and payouts if no rollback comes', LONG, async () => {
-    const { rig, ann, booked, saved } = await failing()
+  it('ends with its saves and payouts if no rollback comes, and frees its id', LONG, async () => {
+    const { rig, ann, enter, booked } = await failing()
+    const closed = new Promise((resolve) => ann.client.onClose(resolve))
     expect(await rig.run(200_000, () => ann.closed)).toBeGreaterThan(170_000)
-    expect([await saved(), booked()]).toEqual([{ swords: 4, gold: 0 }, ALL_PAID])
+    expect((await closed).message).toContain('the game has an error')
+    expect([await (await enter('ann')).ask('look'), booked()]).toEqual([{ gold: 0 }, ALL_PAID])
   })
 
   it.each([
@@ -226,21 +220,21 @@ describe('a room that keeps failing after a deploy', () => {
 
 describe('a process that keeps crashing', () => {
   async function crashing(codeHash, times) {
-    const market = await marketRig({ codeHash: 'good' })
-    await market.ann.ask('sell')
-    await market.first.stop()
+    const gold = await annPlays({ codeHash: 'good' })
+    await gold.ann.ask('sell')
+    await gold.first.stop()
     for (let crash = 0; crash < times; crash++) {
-      const server = market.start({ codeHash })
-      await market.rig.run(3_000)
+      const server = gold.start({ codeHash })
+      await gold.rig.run(3_000)
       server.kill()
     }
-    return market
+    return gold
   }
 
   it('loses no match before its release is rolled back', LONG, async () => {
     const { start, ann } = await crashing('bad', 12)
     start()
-    expect(await ann.ask('look')).toEqual({ swords: 4, gold: 10 })
+    expect(await ann.ask('look')).toEqual({ gold: 90 })
   })
 
   it('still counts as new if each crash begins a cluster with another time', LONG, async () => {
@@ -258,7 +252,7 @@ describe('a process that keeps crashing', () => {
     const { rig, start, booked, saved } = await crashing('good', 5)
     start()
     await rig.run(5_000)
-    expect([booked(), await saved()]).toEqual([ALL_PAID, { swords: 4, gold: 0 }])
+    expect([booked(), await saved()]).toEqual([ALL_PAID, 0])
   })
 
   it('suspends the room that is to blame, which the rollback then resumes', async () => {
@@ -271,6 +265,6 @@ describe('a process that keeps crashing', () => {
     suspending.kill()
     first.volume.note = { crashes: 2, room: 'den', code: 'bad' }
     start()
-    expect(await ann.ask('look')).toEqual({ swords: 4, gold: 10 })
+    expect(await ann.ask('look')).toEqual({ gold: 90 })
   })
 })

@@ -1,14 +1,9 @@
-/** Nothing of a tick leaves its room before the tick is final, and hooks meet throws and stops. In virtual time. */
-
-import { defineCharacter } from 'tickmesh'
+/** Nothing of a tick leaves its room before the tick is final. In virtual time. */
 import { describe, expect, it } from 'vitest'
 import { ListingPublisher } from '../../server/src/lobby/state/listing-publisher.ts'
 import { failTick } from '../../server/test/room/fail-tick.ts'
-import { marketRig } from './market-rig.ts'
-
-const bag = defineCharacter({ initial: { swords: 5, gold: 0 } })
-const look = (_room, player) => ({ ...bag.of(player) })
-const give = (player, gold) => bag.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
+import { give } from './gold-game.ts'
+import { annPlays } from './gold-rig.ts'
 
 /** Only the room "den" fails. */
 async function den(more = {}, options = {}) {
@@ -19,12 +14,12 @@ async function den(more = {}, options = {}) {
     next.call = undefined
     call(room)
   }
-  const rules = { character: bag, onTick, onLeave() {}, onDispose() {}, messages: { look, sell: look }, ...more }
-  const market = await marketRig({ rules, ...options })
-  const { rig, first } = market
+  const rules = { onTick, onLeave() {}, onDispose() {}, ...more }
+  const gold = await annPlays({ rules, ...options })
+  const { rig, first } = gold
   const room = () => first.host.runner.roomNamed('den')
   return {
-    ...{ ...market, room },
+    ...{ ...gold, room },
     /** Returns when the room has been replaced. */
     fail(before = () => {}) {
       const failing = room()
@@ -51,7 +46,7 @@ describe('an undone tick', () => {
     ferry(room().forRules)
     room().backup.keyframe()
     await fail()
-    expect([await ann.ask('look'), first.host.stats.roomsMade]).toEqual([{ swords: 5, gold: 0 }, 1])
+    expect([await ann.ask('look'), first.host.stats.roomsMade]).toEqual([{ gold: 100 }, 1])
     ferry(room().forRules)
     await rig.run(500)
     expect([ann.closed, first.host.runner.roomNamed('island').seats.free.taken]).toEqual(['TRAVEL', 1])
@@ -94,54 +89,13 @@ describe('a room without a last good tick that closes on a throw', () => {
   const options = { host: { keepsMatches: false }, rewindsRooms: false }
 
   it.each([
-    ['saves the toll, and lets the player travel', {}, ['TRAVEL', true, 10]],
-    ['reverts the toll, and the travel with it', { lasting: true }, ['INTERNAL', false, 0]],
+    ['saves the toll, and lets the player travel', {}, ['TRAVEL', true, 110]],
+    ['reverts the toll, and the travel with it', { lasting: true }, ['INTERNAL', false, 100]],
   ])('%s', async (_, rules, expected) => {
     const { rig, first, ann, fail, saved } = await den(rules, options)
     await fail(ferry)
     await rig.run(500)
     const hasSeat = first.host.runner.roomNamed('island') !== undefined
-    expect([ann.closed, hasSeat, (await saved()).gold]).toEqual(expected)
-  })
-})
-
-describe('a stop', () => {
-  async function shopping() {
-    const sleep = (ms) => new Promise((resolve) => market.rig.time.at(market.rig.time.now() + ms, resolve))
-    async function sell(room, player) {
-      await sleep(3_000)
-      bag.change(player, (own) => void own.swords--)
-      give(player, 10)
-      return look(room, player)
-    }
-    const market = await den({ messages: { look, sell } })
-    const sold = market.ann.client.request('sell', {}, { timeoutMs: 50_000 }).catch(({ text }) => text)
-    await market.rig.run(200)
-    return { ...market, sold }
-  }
-
-  it('waits for a running handler, while other rooms play on, and leaves new purchases to the next server', async () => {
-    const { rig, first, start, enter, sold } = await shopping()
-    const bob = await enter('bob', 'bank')
-    const stopped = first.keeper.stop()
-    const fromMs = rig.time.now()
-    await bob.ask('look')
-    expect(rig.time.now() - fromMs).toBeLessThan(500)
-    const late = bob.client.request('sell', {}, { timeoutMs: 50_000 })
-    await rig.finish(stopped)
-    expect(rig.time.now() - fromMs).toBeLessThan(3_500)
-    await first.stop()
-    start()
-    expect(await rig.finish(Promise.all([sold, late]))).toEqual(Array(2).fill({ swords: 4, gold: 10 }))
-  })
-
-  it('gives handlers only a third of a short timeout', async () => {
-    const { rig, first, start, sold } = await shopping()
-    expect(await first.stop(3_000)).toBeLessThan(2_300)
-    start()
-    expect([await rig.finish(sold), rig.events()]).toEqual([
-      expect.stringContaining('moved or restarted'),
-      expect.arrayContaining(['work-unfinished']),
-    ])
+    expect([ann.closed, hasSeat, await saved()]).toEqual(expected)
   })
 })

@@ -1,7 +1,8 @@
 /** A room whose own state cannot be saved is saved from its last record, with what it has answered and paid. In virtual time. */
-import { defineCharacter, defineGame, int, level, list, SeededRandom, serverOnly } from 'tickmesh'
+import { defineCharacter, int, level, list, SeededRandom, serverOnly } from 'tickmesh'
 import { assert, describe, expect, it } from 'vitest'
-import { goldRig, KINDS } from './gold-rig.ts'
+import { KINDS } from './gold-game.ts'
+import { goldRig } from './gold-rig.ts'
 
 const random = new SeededRandom(1)
 const crate = { fields: { items: serverOnly(list(int(0, 2 ** 30), 4_000)) }, max: 400 }
@@ -26,7 +27,7 @@ async function answered({
 } = {}) {
   const kinds = { ...KINDS['a persistent world'], ...KINDS['saved fields'] }
   const gold = goldRig({ rules: { ...kinds, ...more } })
-  const { rig, definition, toServer, rules, bugs, enter } = gold
+  const { rig, rules, bugs, enter } = gold
   const faults = { isAway: false, isCut: false, losesReplies: false, failsToSave: false, bytes: 1 }
   const due = []
   rules.onTick = (room) => room.id === 'den' && due.shift()?.(room)
@@ -36,28 +37,17 @@ async function answered({
     load() {},
   }
   const version = (changes) =>
-    defineGame({
-      ...definition,
-      ...(hasOpaque && { opaque }),
-      ...(hasLevel && { level: level() }),
-      entities,
-      messages: { toServer },
-      ...changes,
-    })
+    gold.version({ ...(hasOpaque && { opaque }), ...(hasLevel && { level: level() }), entities, ...changes })
   const game = version({ build: 'one' })
   const line = (store) => ({
     ask(name, asked, done) {
-      if (!hasOutbox && /effect/i.test(name)) return done({ ok: false, problem: 'old' })
-      if (faults.isAway) return done({ ok: false, problem: 'the connection broke' })
-      if (faults.isCut && name === 'save') return done({ ok: false, problem: 'the connection broke' })
-      store.ask(
-        name,
-        asked,
-        faults.losesReplies && name === 'save' ? () => done({ ok: false, problem: 'the connection broke' }) : done,
-      )
+      const refuse = () => done({ ok: false, problem: 'the connection broke' })
+      if (faults.isAway || (faults.isCut && name === 'save')) refuse()
+      else store.ask(name, asked, faults.losesReplies && name === 'save' ? refuse : done)
     },
   })
   const start = (changes) => gold.start({ game, line, ...changes })
+  if (!hasOutbox) rig.outage('refused', /effect/i)
   const first = start()
   const ann = await enter('ann', 'den', game)
   await rig.run(1_500)
@@ -145,17 +135,17 @@ it('a request that is not answered yet is undone with its effect', async () => {
 it.each([
   ['resumes it', 0],
   ['saves it from its journal', 3],
-])('after a crash with a world of 5 MB, the next server %s, and pays once', async (_, strikes) => {
+])('a world that grows to 5 MB in an outage answers, and after a crash the next server %s', async (_, strikes) => {
   const gold = await answered({ isCut: true, rules: { onLeave() {} } })
   gold.due.push((room) => addCrates(room, 330))
+  await gold.ann.ask('stash')
   await gold.rig.run(3_000)
-  const { matchId } = gold.first.host.runner.roomNamed('den').parts.hooks.lateCalls
   gold.first.kill()
+  gold.first.blame('den', strikes)
   void gold.ann.client.leave()
-  if (strikes > 0) gold.first.volume.note = { crashes: 2, room: 'den', culprits: Array(strikes).fill(matchId) }
   gold.faults.isCut = false
   const second = gold.start()
-  expect([await gold.audit(second), second.host.rooms.get('den').world.crate.count]).toEqual([KEPT, 330])
+  expect([await gold.audit(second), second.host.rooms.get('den').world.crate.count]).toEqual([[88, 2, 10], 330])
 })
 
 describe.each([
@@ -172,9 +162,8 @@ describe.each([
     const second = gold.start({ game })
     await rig.finish(second.keeper.ready())
     await rig.run(20_000, () => second.host.rooms.get('den')?.tick > 60)
-    const { matchId } = second.host.runner.roomNamed('den').parts.hooks.lateCalls
     second.kill()
-    second.volume.note = { crashes: 2, room: 'den', culprits: Array(3).fill(matchId) }
+    second.blame('den', 3)
     faults.isCut = false
     const third = gold.start({ game })
     expect([await gold.audit(third, game), rig.events().includes('match-not-saved')]).toEqual([KEPT, false])

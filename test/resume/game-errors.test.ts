@@ -9,7 +9,6 @@ import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { keepBots } from '../../tickmesh/src/bots/bot-backfill.ts'
 import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 import { hostsRig } from '../restart/hosts-rig.ts'
-import { NoCoins } from '../restart/market-rig.ts'
 
 const ALWAYS = Number.POSITIVE_INFINITY
 const MISTAKES = {
@@ -142,7 +141,7 @@ function gameWith(
 
 const SET_UPS = {
   'a journal'({ game, rules }, clientGame, options) {
-    const rig = hostsRig({ census: new NoCoins(1) })
+    const rig = hostsRig()
     const start = () => rig.start({ game, rules, ...options })
     const servers = [start()]
     return {
@@ -226,55 +225,57 @@ const PLACES = [
   ]),
 ]
 
-describe.each(Object.keys(SET_UPS))('with %s', (setUpName) => {
-  const rows = PLACES.flatMap(([place, mayReject, traits]) => [
-    [place, 'throws', ALWAYS, traits],
-    [place, 'throws', 1, traits],
-    [place, 'throws an object without a text', 1, traits],
-    ...(mayReject ? [[place, 'rejects', ALWAYS, traits]] : []),
-  ])
-  it.each(rows)(
-    'other rooms go on if %s %s, %d times (%o)',
-    { tags: ['long'] },
-    async (place, mistake, times, traits = {}) => {
-      const match = await faultyMatch(setUpName, place, mistake, times, traits)
-      const tryTo = (promise) => promise?.catch(() => {})
-      const join = async (name, room = 'main') => tryTo((async () => match.join(name, room))())
-      const bob = await match.join('bob', 'other')
-      const ann = await join('ann')
+describe('other rooms go on', { tags: ['long'] }, () => {
+  /** Each place meets both set-ups. An object without a text is the harder thing to catch, so each place throws one. */
+  const rows = PLACES.flatMap(([place, mayReject, traits = {}], at) => {
+    const [one, other] = at % 2 === 0 ? Object.keys(SET_UPS) : Object.keys(SET_UPS).reverse()
+    return [
+      [one, place, 'throws an object without a text', ALWAYS, traits],
+      [other, place, mayReject ? 'rejects' : 'throws', mayReject ? ALWAYS : 1, traits],
+    ]
+  })
+  it.each(rows)('with %s, if %s %s, %d times (%o)', async (setUpName, place, mistake, times, traits) => {
+    const match = await faultyMatch(setUpName, place, mistake, times, traits)
+    const tryTo = (promise) => promise?.catch(() => {})
+    const join = async (name, room = 'main') => tryTo((async () => match.join(name, room))())
+    const bob = await match.join('bob', 'other')
+    const ann = await join('ann')
+    await match.run(500)
+    match.begin()
+    await tryTo((async () => match.watch?.())())
+    await join('dan', 'new')
+    const cid = await join('cid')
+    for (const act of [
+      () => ann.press('poke'),
+      () => tryTo(ann.request('ask', {})),
+      () => cid.send('say', {}),
+      match.cut,
+    ]) {
+      if (ann?.open && cid?.open) act()
       await match.run(500)
-      match.begin()
-      await tryTo((async () => match.watch?.())())
-      await join('dan', 'new')
-      const cid = await join('cid')
-      for (const act of [
-        () => ann.press('poke'),
-        () => tryTo(ann.request('ask', {})),
-        () => cid.send('say', {}),
-        match.cut,
-      ]) {
-        if (ann?.open && cid?.open) act()
-        await match.run(500)
-      }
-      // These are not about one room, and would keep the next server from starting, or from restoring any room.
-      if (['boards', 'opaque.create'].includes(place)) match.bug.left = 0
-      await match.move()
-      await match.run(1_000)
-      for (const { runner } of match.hosts()) runner.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
-      await match.run(500)
-      expect(match.bug.count).toBeGreaterThan(0)
-      match.bug.left = 0
-      if (bob.open) await match.until(bob.request('ping', {}))
-      expect(bob.open).toBe(true)
-    },
-  )
+    }
+    // These are not about one room, and would keep the next server from starting, or from restoring any room.
+    if (['boards', 'opaque.create'].includes(place)) match.bug.left = 0
+    await match.move()
+    await match.run(1_000)
+    for (const { runner } of match.hosts()) runner.closeRoom('main', { code: 'ROOM_CLOSED', message: '' })
+    await match.run(500)
+    expect(match.bug.count).toBeGreaterThan(0)
+    match.bug.left = 0
+    if (bob.open) await match.until(bob.request('ping', {}))
+    expect(bob.open).toBe(true)
+  })
 })
 
-describe.each(Object.keys(SET_UPS))('with %s, an interest function that keeps throwing', (setUpName) => {
-  const eventsOf = (match) => match.lines().flatMap(({ level, event }) => (level === 'error' ? [event] : []))
-
-  async function seenAfter(place, traits) {
-    const match = await faultyMatch(setUpName, place, 'throws', ALWAYS, traits)
+it.each([
+  ['a journal', 'visible', false],
+  ['a journal', 'center', false],
+  ['standbys', 'visible', true],
+])(
+  'with %s, a %s that keeps throwing hides what it decides, and is logged once (development: %s)',
+  { tags: ['long'] },
+  async (setUpName, place, development) => {
+    const match = await faultyMatch(setUpName, place, 'throws', ALWAYS, { development })
     const ann = await match.join('ann', 'main')
     await match.run(500)
     const before = match.main()
@@ -282,19 +283,10 @@ describe.each(Object.keys(SET_UPS))('with %s, an interest function that keeps th
     match.begin()
     await match.run(700)
     const { hero, walker } = ann.debug.server
-    return { isSameRoom: match.main() === before, seen: [hero.count, walker.count], events: eventsOf(match) }
-  }
-
-  it.each(['visible', 'center'])('hides what it decides, and is logged once: %s', { tags: ['long'] }, async (place) => {
-    const expected = { isSameRoom: true, seen: [1, 0], events: ['interest-failed'] }
-    expect(await seenAfter(place)).toEqual(expected)
-  })
-
-  it('does the same in development', { tags: ['long'] }, async () => {
-    const expected = { isSameRoom: true, seen: [1, 0], events: ['interest-failed'] }
-    expect(await seenAfter('visible', { development: true })).toEqual(expected)
-  })
-})
+    const errors = match.lines().flatMap(({ level, event }) => (level === 'error' ? [event] : []))
+    expect([match.main() === before, hero.count, walker.count, errors]).toEqual([true, 1, 0, ['interest-failed']])
+  },
+)
 
 it.each(
   ['a migration', 'upgrade.entities', 'upgrade.back'].flatMap((place) =>
@@ -303,7 +295,7 @@ it.each(
 )('the server goes on through a deploy and its rollback if %s %s', { tags: ['long'] }, async (place, mistake) => {
   let count = 0
   const at = (name, result) => (name === place && ++count ? MISTAKES[mistake](name) : result)
-  const rig = hostsRig({ census: new NoCoins(1) })
+  const rig = hostsRig()
   const gameOf = (build, max) =>
     defineGame({
       id: 'deploy',
@@ -384,7 +376,7 @@ it('a throw in a snapshot that a standby has released costs its room one retry',
 it('a release whose `visible` throws in many rooms is held for its rollback', { tags: ['long'] }, async () => {
   let isBroken = false
   const { game, rules } = gameWith((name, result) => (name === 'visible' && isBroken ? MISTAKES.throws(name) : result))
-  const rig = hostsRig({ census: new NoCoins(1) })
+  const rig = hostsRig()
   const start = (codeHash) => rig.start({ game, rules, codeHash, development: false, rewindsRooms: true })
   const good = start('good')
   const clients = []

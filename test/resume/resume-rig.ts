@@ -92,11 +92,11 @@ export class ResumeRig {
   }
 
   /** Without `plays`, the page never gets as far as its first input. */
-  async join(auth: string, plays = true) {
+  async join(auth: string, plays = true, hello = {}) {
     const server = this.owner?.server
     const client = server?.connect()
     if (server === undefined || client === undefined) throw new Error('the room runs nowhere')
-    client.hello({ room: 'main', auth })
+    client.hello({ room: 'main', auth, ...hello })
     this.rig.run(5)
     await new Promise(setImmediate)
     this.rig.run(200)
@@ -120,8 +120,7 @@ export class ResumeRig {
     this.#awaitOwner()
   }
 
-  restart(): void {
-    const keyframe = this.core.backup.keyframe('for-restart')
+  restart(keyframe = this.core.backup.keyframe('for-restart')): void {
     this.rig = new RestartRig(0, [this.#next, this.#next, this.#next])
     this.rig.shards[0]?.journals.put('main', { keyframe, records: [] })
     this.#awaitOwner()

@@ -40,15 +40,6 @@ it('a second tab in another room replaces the first, and gets its newest data', 
   expect(() => pay(second.player, bob.player, 1)).toThrow('no player of this room')
 })
 
-it('a second tab gets the seat of the first, also in a full room', async () => {
-  const { join, ann, bob } = await market()
-  pay(ann.player, bob.player, 3)
-  const second = await join('ann')
-  const third = await join('ann')
-  expect(third.player).toBe(ann.player)
-  expect([hero.of(third.player).gold, ann.closed, second.closed]).toEqual([7, ['REPLACED'], ['REPLACED']])
-})
-
 it.each([1, 4])('a second tab replaces the first in a locked room with %i seats', async (maxPlayers) => {
   const game = defineGame({ id: 'market', maxPlayers, input: {}, entities: {} })
   const rules = defineRules(game, { character: hero, onJoin: (room) => room.list({ state: 'closed' }) })

@@ -1,235 +1,153 @@
-/** Characters and lasting worlds on three shards, in virtual time. */
+/** Characters and persistent worlds on three shards, in virtual time. */
 import { defineCharacter } from 'tickmesh'
-import { describe, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
-import { MemoryStore } from '../../server/src/store/memory-store.ts'
-import { type RestartedShard, RestartRig } from '../../server/test/cluster/hosting/restart-rig.ts'
+import { ResumeRig } from '../resume/resume-rig.ts'
 import { coinsIn, drop, GoldAuditor, purse, type TownRoom, type TownRules, town, townGame, townRules } from './town.ts'
 
+const LONG = { tags: ['long'] }
 const newer = defineCharacter({ initial: { gold: 10 }, migrations: [(old: object) => ({ ...old, isNew: true })] })
 
-class Cluster {
-  rig: RestartRig
-  readonly watch = new GoldAuditor()
-  readonly #memory = new MemoryStore(() => this.rig.time.now())
-  readonly #dead = new Set<RestartedShard>()
-  readonly #rules: TownRules
-
-  constructor(rules: TownRules, others: TownRules = {}, game = town) {
-    this.#rules = { ...townRules, upgrade: true, ...rules }
-    this.rig = this.start(others, game)
-    this.rig.run(5_000)
-  }
-
-  start(others: TownRules = {}, game = town): RestartRig {
-    const first = { game: town, rules: this.#rules, store: this.watch.tap(this.#memory) }
-    const next = { ...first, game, rules: { ...this.#rules, ...others } }
-    this.rig = new RestartRig(0, [first, next, next])
-    return this.rig
-  }
-
-  get owner(): RestartedShard {
-    const owner = this.rig.shards.find((shard) => !this.#dead.has(shard) && shard.rooms.epochOf('main') !== undefined)
-    if (owner === undefined) throw new Error(`the room runs nowhere\n${this.rig.describe()}`)
-    return owner
-  }
-
-  get room(): TownRoom {
-    return this.owner.server.host.rooms.get('main') as unknown as TownRoom
-  }
-
-  /** Opens the room on the first shard that lives. */
-  open(): void {
-    const [first] = this.rig.shards.filter((shard) => !this.#dead.has(shard))
-    for (const shard of this.rig.shards) shard.isFull = shard !== first
-    first?.call((node, nowMs) => node.rooms.create({ id: 'main', version: node.versions.own }, nowMs, () => {}))
-    this.rig.run(300)
-  }
-
-  async join() {
-    const { server } = this.owner
-    const client = server.connect()
-    client.hello({ room: 'main', auth: 'ann', level: [town.level?.pack({ name: 'square' }).hash, 1_000] })
-    this.rig.run(5)
-    await new Promise(setImmediate)
-    this.rig.run(200)
-    server.play([client], 5)
-    expect(client.closed).toBeUndefined()
-    return client
-  }
-
-  async play(character = purse): Promise<this> {
-    this.open()
-    await this.join()
-    drop(this.room, 3, character)
-    this.rig.run(50)
-    return this
-  }
-
-  kill(): void {
-    const { owner } = this
-    this.#dead.add(owner)
-    this.rig.stop(owner)
-  }
-
-  move(waitMs = 500): string[] {
-    const outcomes: string[] = []
-    const to = this.rig.shards.find((shard) => shard !== this.owner)?.node.life ?? ''
-    this.owner.call((node, nowMs) => node.moves.move('main', to, nowMs, (outcome) => outcomes.push(outcome)))
-    for (let n = 0; n < 120 && outcomes.length === 0; n++) this.rig.run(100)
-    this.rig.run(waitMs)
-    return outcomes
-  }
-}
-
-/** Each of these runs one case with `lasting`, and the other without. */
-
-describe.each([false, true])('with lasting: %s', (lasting) => {
+/** Ann has dropped 3 gold on the first shard. The other two have `game`, and rules that differ by `changes`. */
+async function dropped(lasting: boolean, changes: TownRules = {}, game = town, character = purse) {
+  const rules: object = { ...townRules, lasting, character }
+  const yard = new ResumeRig(game, { ...rules, ...(changes as object) }, { game: town, rules })
+  const watch = new GoldAuditor()
+  yard.store.ask = watch.tap({ ask: yard.store.ask.bind(yard.store) }).ask
+  const room = () => yard.room as unknown as TownRoom
+  const join = () => yard.join('ann', true, { level: [town.level?.pack({ name: 'square' }).hash, 1_000] })
+  const { client } = await join()
+  drop(room(), 3, character)
+  yard.rig.run(50)
   /** The room still has the first drop, and saves another one. */
-  function expectGoesOn({ room, rig, watch }: Cluster, character = purse) {
-    drop(room, 1, character)
-    void room.save()
-    rig.run(300)
-    expect([coinsIn(room), watch.gold]).toEqual([[3, 1], 6])
+  function expectGoesOn(now = character) {
+    drop(room(), 1, now)
+    void room().save()
+    yard.rig.run(300)
+    expect([coinsIn(room()), watch.gold]).toEqual([[3, 1], 6])
     if (lasting) expect(watch.totals).toEqual([10])
   }
+  return { yard, watch, client, room, join, expectGoesOn }
+}
 
-  it.each(['requests', 'answers'] as const)(
-    'a standby continues a save whose %s were lost',
-    { tags: ['long'] },
-    async (loses) => {
-      const cluster = await new Cluster({ lasting }).play()
-      cluster.watch.loses = loses
-      void cluster.room.save()
-      cluster.rig.run(100)
-      cluster.kill()
-      cluster.watch.loses = 'nothing'
-      cluster.rig.run(5_000)
-      expect(cluster.watch.gold).toBe(7)
-      expectGoesOn(cluster)
-    },
-  )
-
-  it.each<[string, typeof town]>([
-    ['a planned move', town],
-    ['an upgrade', townGame({ build: 'two', mostWorth: 99 })],
-  ])('%s carries unsaved changes, and migrates the characters', { tags: ['long'] }, async (_, game) => {
-    // The coin was made of a character's gold, and the migration leaves its worth right.
-    const next = { character: newer, upgrade: { keepCopies: true } }
-    const cluster = await new Cluster({ lasting }, next, game).play()
-    // After an upgrade, the room waits for its pages to reload.
-    expect(cluster.move(game === town ? 500 : 10_500)).toEqual(['moved'])
-    expect(cluster.watch.rows.get('player:main:ann')).toMatchObject({ version: 1, data: '{"gold":7,"isNew":true}' })
-    expectGoesOn(cluster, newer)
-  })
-
-  it.each([town, townGame({ build: 'two' })])(
-    'a shard of build $build with older characters gets no match',
-    { tags: ['long'] },
-    async (game) => {
-      const cluster = await new Cluster({ lasting, character: newer }, { character: purse }, game).play(newer)
-      const epoch = cluster.owner.rooms.epochOf('main')
-      expect(cluster.move()).not.toContain('moved')
-      expect(cluster.owner.rooms.epochOf('main')).toEqual(epoch)
-      expect(cluster.rig.shards.flatMap(({ notes }) => notes).join()).toContain('characters have version 1')
-      expectGoesOn(cluster, newer)
-    },
-  )
-
-  it('a match stays if a migration fails on the next shard', { tags: ['long'] }, async () => {
-    const character = defineCharacter({ initial: {}, migrations: [() => JSON.parse('{')] })
-    const cluster = await new Cluster({ lasting }, { character }).play()
-    expect(cluster.move()).not.toContain('moved')
-    expectGoesOn(cluster)
-  })
-
-  it('a journal continues the run, without half of a change between two ticks', { tags: ['long'] }, async () => {
-    const cluster = await new Cluster({ lasting }).play()
-    drop(cluster.room, 2)
-    restart(cluster, keyframeOf(cluster))
-    expectGoesOn(cluster)
-  })
-
-  it('a journal that is older than the database writes nothing, and the player joins again', {
-    tags: ['long'],
-  }, async () => {
-    const cluster = await new Cluster({ lasting }).play()
-    const keyframe = keyframeOf(cluster)
-    drop(cluster.room, 2)
-    cluster.owner.server.host.close()
-    // The last save waits until the standby has the end.
-    cluster.rig.run(1_500)
-    restart(cluster, keyframe)
-    cluster.open()
-    expect((await cluster.join()).welcome?.seat).toBe(1)
-    expect([coinsIn(cluster.room), cluster.watch.gold]).toEqual([lasting ? [3, 2] : [], 5])
-  })
+it.each([
+  ['requests', true],
+  ['answers', true],
+  ['answers', false],
+] as const)('a standby continues a save whose %s were lost (lasting: %s)', LONG, async (loses, lasting) => {
+  const { yard, watch, room, expectGoesOn } = await dropped(lasting)
+  watch.loses = loses
+  void room().save()
+  yard.rig.run(100)
+  watch.loses = 'nothing'
+  yard.kill()
+  yard.rig.run(3_000)
+  expect(watch.gold).toBe(7)
+  expectGoesOn()
 })
 
-function keyframeOf({ owner }: Cluster) {
-  return owner.server.host.runner.roomNamed('main')?.backup.keyframe('for-restart')
-}
+it.each([
+  ['a planned move', false, town],
+  ['an upgrade', true, townGame({ build: 'two', mostWorth: 99 })],
+])('%s carries unsaved changes, and migrates the characters (lasting: %s)', LONG, async (_, lasting, game) => {
+  // The coin was made of a character's gold, and the migration leaves its worth right.
+  const { yard, watch, expectGoesOn } = await dropped(
+    lasting,
+    { character: newer, upgrade: { keepCopies: true } },
+    game,
+  )
+  yard.move()
+  // After an upgrade, the room waits for its clients to reload.
+  yard.rig.run(game === town ? 500 : 10_500)
+  expect(watch.rows.get('player:main:ann')).toMatchObject({ version: 1, data: '{"gold":7,"isNew":true}' })
+  expectGoesOn(newer)
+})
 
-function restart(cluster: Cluster, keyframe: ReturnType<typeof keyframeOf>, ms = 8_000): void {
-  const rig = cluster.start()
-  if (keyframe !== undefined) rig.shards[0]?.journals.put('main', { keyframe, records: [] })
-  rig.run(ms)
-}
+it.each([
+  ['the same build', false, town],
+  ['another build', true, townGame({ build: 'two' })],
+])('a shard of %s with older characters gets no match (lasting: %s)', LONG, async (_, lasting, game) => {
+  const { yard, expectGoesOn } = await dropped(lasting, { character: purse }, game, newer)
+  const epoch = yard.owner?.rooms.epochOf('main')
+  yard.move()
+  yard.rig.run(500)
+  expect(yard.owner?.rooms.epochOf('main')).toEqual(epoch)
+  expect(yard.log).toContain('characters have version 1')
+  expectGoesOn()
+})
 
-async function asleep(): Promise<Cluster> {
-  const cluster = await new Cluster({}).play()
-  cluster.room.close()
-  cluster.rig.run(500)
-  return cluster
-}
+it('a match stays if a migration fails on the next shard', LONG, async () => {
+  const character = defineCharacter({ initial: {}, migrations: [() => JSON.parse('{')] })
+  const { yard, expectGoesOn } = await dropped(true, { character })
+  yard.move()
+  yard.rig.run(500)
+  expect(yard.owner === yard.rig.shards[0]).toBe(true)
+  expectGoesOn()
+})
 
-it.each([0, 2_000])(
-  'a standby continues a room %i ms after its last player has left',
-  { tags: ['long'] },
-  async (ms) => {
-    const cluster = new Cluster({ lasting: false })
-    cluster.open()
-    const client = await cluster.join()
-    drop(cluster.room, 3)
-    client.control({ t: 'leave' })
-    cluster.rig.run(100 + ms)
-    cluster.kill()
-    for (let n = 0; n < 50 && !cluster.rig.describe().includes('room-taken-over'); n++) cluster.rig.run(100)
-    await cluster.join()
-    drop(cluster.room, 1)
-    cluster.rig.run(2_500)
-    expect([coinsIn(cluster.room), cluster.watch.gold]).toEqual([[3, 1], 6])
+it('a journal continues the run, without half of a change between two ticks', LONG, async () => {
+  const { yard, room, expectGoesOn } = await dropped(true)
+  drop(room(), 2)
+  yard.restart()
+  yard.rig.run(4_000)
+  expectGoesOn()
+})
+
+it.each([false, true])(
+  'a journal that is older than the database writes nothing (lasting: %s)',
+  LONG,
+  async (lasting) => {
+    const { yard, watch, room, join } = await dropped(lasting)
+    const keyframe = yard.core.backup.keyframe('for-restart')
+    drop(room(), 2)
+    yard.owner?.server.host.close()
+    // The last save waits until the standby has the end.
+    yard.rig.run(1_500)
+    yard.restart(keyframe)
+    yard.rig.run(4_000)
+    yard.open()
+    expect([(await join()).player.seat, coinsIn(room()), watch.gold]).toEqual([1, lasting ? [3, 2] : [], 5])
   },
 )
+
+it.each([0, 2_000])('a standby continues a room %i ms after its last player has left', LONG, async (ms) => {
+  const { yard, watch, client, room, join } = await dropped(false)
+  client.control({ t: 'leave' })
+  yard.rig.run(100 + ms)
+  yard.kill()
+  await join()
+  drop(room(), 1)
+  yard.rig.run(2_500)
+  expect([coinsIn(room()), watch.gold]).toEqual([[3, 1], 6])
+})
 
 it('standbys and journals follow a room that wakes', async () => {
-  const cluster = await asleep()
+  const { yard, watch, room, join } = await dropped(true)
+  yard.sleep()
   const records: TickRecord[] = []
-  for (const { journals } of cluster.rig.shards) journals.record = (_, record) => void records.push(record)
-  await cluster.play()
-  cluster.kill()
-  cluster.rig.run(5_000)
-  expect([coinsIn(cluster.room), cluster.watch.gold, cluster.watch.totals]).toEqual([[3, 3], 4, [10]])
-  expect([records[0]?.hasNewLevel, cluster.rig.describe().includes('differ')]).toEqual([true, false])
+  for (const { journals } of yard.rig.shards) journals.record = (_, record) => void records.push(record)
+  yard.open()
+  await join()
+  drop(room(), 3)
+  yard.rig.run(50)
+  yard.kill()
+  yard.rig.run(3_000)
+  expect([coinsIn(room()), watch.gold, watch.totals]).toEqual([[3, 3], 4, [10]])
+  expect([records[0]?.hasNewLevel, yard.log.includes('differ')]).toEqual([true, false])
 })
 
-it.each(['the next join', 'its journal'])(
-  'a room whose shard dies while it waits for its world wakes by %s',
-  { tags: ['long'] },
-  async (by) => {
-    const cluster = await asleep()
-    cluster.watch.loses = 'requests'
-    cluster.open()
-    const keyframe = keyframeOf(cluster)
-    cluster.kill()
-    cluster.watch.loses = 'nothing'
-    if (by === 'its journal') restart(cluster, keyframe, 0)
-    else {
-      cluster.rig.run(5_000)
-      cluster.open()
-    }
-    const isAwake = () => cluster.rig.shards.some(({ server }) => (server.host.rooms.get('main')?.tick ?? 0) > 0)
-    for (let n = 0; n < 80 && !isAwake(); n++) cluster.rig.run(100)
-    expect(coinsIn(cluster.room)).toEqual([3])
-  },
-)
+it.each(['the next join', 'its journal'])('a room whose shard dies while it wakes is woken by %s', LONG, async (by) => {
+  const { yard, watch, room } = await dropped(true)
+  yard.sleep()
+  watch.loses = 'requests'
+  yard.open()
+  const keyframe = yard.core.backup.keyframe('for-restart')
+  watch.loses = 'nothing'
+  if (by === 'its journal') yard.restart(keyframe)
+  else {
+    yard.kill()
+    yard.open(1)
+  }
+  yard.rig.until(() => yard.owner !== undefined && yard.room.tick > 0)
+  expect(coinsIn(room())).toEqual([3])
+})

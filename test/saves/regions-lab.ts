@@ -86,10 +86,6 @@ export function regionsLab<S extends Shape>(game: Game<S>, usualRules: Rules<S>)
         if (room === undefined) throw new Error(`the room ${id} does not run in ${region}`)
         return room
       },
-      /** Cuts the server off from the database, or connects it again. Its rooms keep running. */
-      cutOff(isCut = true) {
-        isAlive = !isCut
-      },
       crash() {
         isAlive = false
         labs.delete(lab)

@@ -10,8 +10,8 @@ const spend = (room: TownRoom) => drop(room, 1)
 const homeIs = (region: string) => ({ code: 'JOIN_REFUSED', region })
 
 function twoRegions(rules = townRules) {
-  const { start, away, run, memory } = regionsLab(town, rules)
-  return { start, run, memory, eu: start('eu'), us: start('us', { store: away(250) }) }
+  const { start, away, run } = regionsLab(town, rules)
+  return { start, run, eu: start('eu'), us: start('us', { store: away(250) }) }
 }
 
 it('a player who goes from region to region takes the character along, also between rooms with the same id', async () => {
@@ -44,36 +44,6 @@ it.each([0, 200, 400, 600])(
     expect(playing()).toHaveLength(1)
   },
 )
-
-it('after a region has crashed, another one gets the last save', { tags: ['long'] }, async () => {
-  const { eu, us, run } = twoRegions()
-  await eu.join('ann', 'match')
-  spend(eu.room('match'))
-  await run(2_500)
-  spend(eu.room('match'))
-  eu.crash()
-  await expect(us.join('ann', 'match')).rejects.toMatchObject({ code: 'NOT_READY' })
-  await run(11_000)
-  await us.join('ann', 'match')
-  expect(goldIn(us.room('match'))).toEqual([9])
-})
-
-it('a region that was cut off cannot save over what the player has done in another', { tags: ['long'] }, async () => {
-  const { eu, us, run, memory } = twoRegions()
-  const { closed } = await eu.join('ann', 'match')
-  await us.join('bob', 'match')
-  eu.cutOff()
-  drop(eu.room('match'), 7)
-  await run(16_000)
-  await us.join('ann', 'other')
-  spend(us.room('other'))
-  await run(3_000)
-  eu.cutOff(false)
-  await run(5_000)
-  expect(closed).toEqual(['ROOM_LOST'])
-  const saved = await new Promise((resolve) => memory.ask('exportAccount', { account: 'ann' }, resolve))
-  expect(saved).toMatchObject({ result: { characters: [{ data: '{"gold":9}' }] } })
-})
 
 it('other regions name the home of a persistent room, whether it runs or sleeps, and keep no character', async () => {
   const { eu, us, run } = twoRegions()

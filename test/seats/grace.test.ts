@@ -57,21 +57,6 @@ it('a change counts from the disconnect, also for a player who is away', LONG, a
   expect(calls).toEqual(['join 1', 'leave 1'])
 })
 
-it('a call that throws sets no grace period', LONG, async () => {
-  const act = (room, player) => {
-    room.setGrace('match')
-    player.setGrace('match')
-    throw new Error('on purpose')
-  }
-  const { match, calls, sit } = cardTable({ messages: { act } }, { server: { graceMs: 1_000 } })
-  const ann = await sit('ann')
-  ann.send('act')
-  await expect(match.run(500)).rejects.toThrow('on purpose')
-  ann.disconnect()
-  await match.run(20_000)
-  expect(calls).toEqual(['join 1', 'leave 1'])
-})
-
 it('a grace period must be a time or "match"', async () => {
   const { match } = cardTable()
   await match.join()

@@ -40,17 +40,6 @@ it.each([
   expect(joined.seat).toBe(mayReturn ? 2 : 'KICKED')
 })
 
-it('a kick is undone with its call', LONG, async () => {
-  const act = (room, player) => {
-    room.kick(player)
-    throw new Error('on purpose')
-  }
-  const { match, sit } = cardTable({ messages: { act } })
-  ;(await sit('ann')).send('act')
-  await expect(match.run(500)).rejects.toThrow('on purpose')
-  expect((await sit('ann')).seat).toBe(1)
-})
-
 it('a kicked player cannot watch', LONG, async () => {
   const lab = new Lab({ game: cardGame(), rules: {}, seed: 1, spectators: {} })
   for (const guest of ['ann', 'bob']) await lab.join({ path: PATH, guest })

@@ -1,13 +1,13 @@
 /** The game of `unsaved-trades.json.gz`. Its steps change the world, so a journal of inputs needs them for a replay. */
-import { defineGame, int } from 'tickmesh'
-import { goldRig, KINDS } from '../restart/gold-rig.ts'
+import { int } from 'tickmesh'
+import { KINDS } from '../restart/gold-game.ts'
+import { goldRig } from '../restart/gold-rig.ts'
 
 export function tradesRig(isPersistent: boolean) {
   const rules = { ...KINDS['saved fields'], ...(isPersistent && KINDS['a persistent world']) }
   const gold = goldRig({ rules })
   const knobs = { opaqueBytes: 1, clockStep: 1 }
-  const game = defineGame({
-    ...gold.definition,
+  const game = gold.version({
     opaque: { create: () => ({}), save: () => new Uint8Array(knobs.opaqueBytes), load() {} },
     entities: {
       clock: {
@@ -16,7 +16,6 @@ export function tradesRig(isPersistent: boolean) {
       },
       miner: { fields: { gold: int(0, 999) } },
     },
-    messages: { toServer: gold.toServer },
   })
   return { ...gold, game, knobs }
 }

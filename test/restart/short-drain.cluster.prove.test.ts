@@ -12,7 +12,7 @@ const game = defineGame({
   messages: { toServer: { mark: request({}, { marks: int(0, 9) }) } },
 })
 
-it('a drain without time to migrate leaves its matches to their standbys', { tags: ['long'] }, async () => {
+it('a drain without time to migrate leaves its matches to their standbys', async () => {
   const hooks = []
   const mark = (room) => {
     room.setAttributes({ marks: room.attributes.marks + 1 })

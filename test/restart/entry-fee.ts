@@ -1,47 +1,37 @@
-/** A table with an entry fee, and a client that retries over links that a test can break. In virtual time. */
+/** The gold game with an entry fee, and a client that retries over links that a test can break. In virtual time. */
 import { joinThrough } from '@tickmesh/client'
-import { defineCharacter, defineGame, int, NetError, request } from 'tickmesh'
-import { hostsRig } from './hosts-rig.ts'
-import { NoCoins } from './market-rig.ts'
+import { NetError } from 'tickmesh'
+import { give, goldGame } from './gold-game.ts'
+import { goldRig } from './gold-rig.ts'
 
 const LOST = { code: 'CONNECTION_LOST', message: '' }
-const purse = defineCharacter({ initial: { gold: 10 } })
-export const give = (player, gold) => void purse.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
 export const fee = (_room, player) => give(player, -3)
 
-export const game = defineGame({
-  ...{ id: 'table', tickRate: 10, maxPlayers: 2, input: {} },
-  entities: { chip: { fields: { gold: int(0, 99) } } },
+const { version, toServer } = goldGame()
+export const game = version({
+  maxPlayers: 2,
   attributes: { room: { guests: 0 }, player: { fee: 0 } },
-  messages: { toServer: { look: request({}, { gold: int(0, 99) }) }, toClient: { greeted: {} } },
+  messages: { toServer, toClient: { greeted: {} } },
 })
 
 /** `onJoin` runs for Bob. It gets `wait`, which returns a promise that `goOn` resolves. */
-export function table(onJoin, { rules: more, server: options, keepsMatches = true } = {}) {
-  const rig = hostsRig({ census: new NoCoins(1), keepsMatches })
-  const [gates, calls, ledger, links] = [[], [], new Map(), []]
+export function table(onJoin, { rules: more, server: options } = {}) {
+  const [gates, calls, links] = [[], [], []]
   const wait = () => new Promise((resolve) => gates.push(resolve))
   const isBob = ({ identity }) => !['ann', 'eve'].includes(identity)
   const rules = {
-    character: purse,
-    onJoin(room, player) {
-      if (!isBob(player)) return undefined
-      calls.push('join')
-      return onJoin(room, player, wait)
-    },
+    onCreate() {},
+    onJoin: (room, player) => (isBob(player) && calls.push('join') ? onJoin(room, player, wait) : undefined),
     onLeave: (_room, player, { code }) => void (isBob(player) && calls.push(`leave ${code}`)),
-    effects: { book: ({ id, data }) => void ledger.set(id, data) },
-    messages: { look: (_room, player) => ({ gold: purse.of(player).gold }) },
     ...more,
   }
-  const start = () => rig.start({ game, rules, ...options })
+  const { rig, start, booked } = goldRig({ game, rules, ...options })
   start()
   const self = {
-    ...{ rig, calls, links },
+    ...{ rig, calls, links, booked },
     /** While this is true, no dial succeeds. */
     isOffline: false,
     room: (id = 'den') => rig.route().host.runner.roomNamed(id),
-    booked: () => [...ledger.values()],
     /** Calls `join` for Bob. `wrap` gets his first link. Resolves to the room, or to the code of the error. */
     join(wrap = (link) => link, given = {}) {
       const dial = async () => {
