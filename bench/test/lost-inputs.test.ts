@@ -9,7 +9,14 @@ import { accountOf } from '../src/shards/match-players.ts'
 const game = defineGame({
   id: 'taps',
   input: { tap: press() },
-  entities: { walker: { fields: { taps: int(0, 99) }, step: (walker, { tap }) => void (walker.taps += tap) } },
+  entities: {
+    walker: {
+      fields: { taps: int(0, 99) },
+      step(walker, { tap }) {
+        walker.taps += tap
+      },
+    },
+  },
 })
 const rules = defineRules(game, { onJoin: (room, { seat }) => void room.spawn('walker', { owner: seat }) })
 

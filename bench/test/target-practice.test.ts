@@ -27,15 +27,18 @@ describe('a game that cannot run late inputs', { tags: ['long'] }, () => {
     ['wifi-poor', 'ordered'],
     ['lte', 'datagram'],
     ['lte-driving', 'ordered'],
-  ] as const)('on %s, over %s links, each 25 ms above the fixed buffers gains a point of hits', async (profile, link) => {
-    const condition = { link, profile, rttMs: 0, jitterMs: 0, lossPct: 0 }
-    const play = async (buffer: 'adaptive' | 'fixed') =>
-      (await playPractice({ condition, buffer, guessed: true, seed: 1, seconds: 120 })).figures
-    const [adaptive, fixed] = [await play('adaptive'), await play('fixed')]
-    const gainedPoints = adaptive.hitsPct - fixed.hitsPct
-    expect(adaptive.latencyMs).toBeLessThanOrEqual(fixed.latencyMs + 25 * Math.max(0, gainedPoints))
-    // Shorter buffers alone would pass that, and lose shots and inputs.
-    expect(gainedPoints).toBeGreaterThan(-1)
-    expect(adaptive.lateInputsPct).toBeLessThan(fixed.lateInputsPct + 1)
-  })
+  ] as const)(
+    'on %s, over %s links, each 25 ms above the fixed buffers gains a point of hits',
+    async (profile, link) => {
+      const condition = { link, profile, rttMs: 0, jitterMs: 0, lossPct: 0 }
+      const play = async (buffer: 'adaptive' | 'fixed') =>
+        (await playPractice({ condition, buffer, guessed: true, seed: 1, seconds: 120 })).figures
+      const [adaptive, fixed] = [await play('adaptive'), await play('fixed')]
+      const gainedPoints = adaptive.hitsPct - fixed.hitsPct
+      expect(adaptive.latencyMs).toBeLessThanOrEqual(fixed.latencyMs + 25 * Math.max(0, gainedPoints))
+      // Shorter buffers alone would pass that, and lose shots and inputs.
+      expect(gainedPoints).toBeGreaterThan(-1)
+      expect(adaptive.lateInputsPct).toBeLessThan(fixed.lateInputsPct + 1)
+    },
+  )
 })

@@ -13,7 +13,7 @@ const LAYERS = {
     lazy-rewind`,
   'client-sdk/src/': `platform connection browser clock-sync interpolation input events prediction play diagnostics api
     session room regions join lobby page replay netgraph`,
-  'server/src/': `env platform log tick store interest room features connections host transport routes journal core
+  'server/src/': `env platform log rpc tick store interest room features connections host transport routes journal core
     lobby store-client database dev cluster shard operations settings doctor`,
   'server/src/room/': `state api drafts match effects connection late-inputs inputs players extension snapshots rules
     messages output seats lifecycle backup idle`,

@@ -191,7 +191,7 @@ function readable<Saved extends { key: string; data: string }>({ key, data, ...r
   return { name: splitKey(key).name, ...rest, data: readStored(data)?.data ?? data }
 }
 
-export async function findAccounts(database: Requests, given: string): Promise<readonly FoundAccount[]> {
+async function findAccounts(database: Requests, given: string): Promise<readonly FoundAccount[]> {
   return (await searchAccounts(database, given, 8 * MAX_FOUND)).found.slice(0, MAX_FOUND)
 }
 

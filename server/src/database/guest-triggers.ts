@@ -4,8 +4,8 @@
  */
 import { ALL_SEEN, GUESTS, seeAllGuests, seeGuest } from './guest-sql.ts'
 
-export const SQLITE_NOW = `round((julianday('now') - julianday('1970-01-01')) * 86400000)`
-export const POSTGRES_NOW = '(extract(epoch FROM clock_timestamp()) * 1000)'
+const SQLITE_NOW = `round((julianday('now') - julianday('1970-01-01')) * 86400000)`
+const POSTGRES_NOW = '(extract(epoch FROM clock_timestamp()) * 1000)'
 /**
  * A stored file may have this time in `ALL_SEEN`. Its trigger `tickmesh_rolled_back` has written it when a release that
  * recorded no visits opened the file.

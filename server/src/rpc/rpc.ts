@@ -49,7 +49,7 @@ export class Rpc<Theirs extends Functions<Theirs>> {
 
   /** For a peer that has ended. */
   rejectPending(problem: string): void {
-    this.#peer.$rejectPendingCalls(({ reject }) => reject(new Error(problem)))
+    void this.#peer.$rejectPendingCalls(({ reject }) => reject(new Error(problem)))
   }
 
   protected errorOf(problem: string): Error {
