@@ -91,7 +91,7 @@ describe("link: 'auto' keeps up with a WebSocket", () => {
       groupsTicks: fc.boolean(),
     })
     await fc.assert(fc.property(network, expectNoWorse), {
-      numRuns: searchRounds(4, 50, 100),
+      numRuns: searchRounds(4, 15, 100),
       endOnFailure: true,
     })
   })

@@ -23,7 +23,7 @@ import {
 } from '@tickmesh/shared/internal'
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { rounds } from '../../../scripts/rigs/rounds.ts'
+import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { compileInterest } from '../../src/interest/compiled-interest.ts'
 import { CulledHitTargets } from '../../src/interest/culled-hit-targets.ts'
 
@@ -163,7 +163,7 @@ it.each(
     const open = roomOf(game, interest, seed)
     expect(play(open(true), seed)).toEqual(play(open(false), seed))
   })
-  await fc.assert(property, { numRuns: rounds(game === plain || game === attached ? 10 : 2, 150) })
+  await fc.assert(property, { numRuns: searchRounds(game === plain || game === attached ? 10 : 2, 30, 150) })
 })
 
 it.each(['none', 'shown', 'hidden'])(

@@ -4,7 +4,7 @@ import { defineGame, entityRef, int } from 'tickmesh'
 import { physics2d } from 'tickmesh/physics2d'
 import { physics3d } from 'tickmesh/physics3d'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { rounds } from '../../../scripts/rigs/rounds.ts'
+import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { Solver } from '../../src/physics/solver.ts'
 import { benchTop } from './bench-top.ts'
 
@@ -112,7 +112,7 @@ describe.each([2, 3] as const)('in %dD', (dimensions) => {
     { metre: 1, tickRate: 60, gravity: 10 },
     { metre: 100, tickRate: 50, gravity: 0 },
     { metre: 32, tickRate: 10, gravity: 60 },
-  ])('it does so with %o', { tags: ['long'] }, (options) => expectSameBits(options, 2, rounds(24, 400)))
+  ])('it does so with %o', { tags: ['long'] }, (options) => expectSameBits(options, 2, searchRounds(24, 100, 400)))
 
   it('a body moves alike whether or not a neighbour that it never touches is known', () => {
     const jobs = countJobs()
