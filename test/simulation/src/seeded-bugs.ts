@@ -91,14 +91,14 @@ const ROOM_MISTAKES: readonly SeededBug[] = [
     firstSeed: 3,
     what: 'it would assign a second owner to a room that a shard has not reported yet',
     rules: mistaken('rooms', {
-      mayName: (coordinator) => TRUE_RULES.rooms.mayName({ ...coordinator, claimsComplete: true }),
+      mayAssignOwner: (coordinator) => TRUE_RULES.rooms.mayAssignOwner({ ...coordinator, claimsComplete: true }),
     }),
     withinSeeds: 80,
   },
   {
     name: 'the leases of removed shards are not awaited',
     what: 'their rooms may still run',
-    rules: mistaken('rooms', { mayName: ({ claimsComplete, mayAct }) => claimsComplete && mayAct }),
+    rules: mistaken('rooms', { mayAssignOwner: ({ claimsComplete, mayAct }) => claimsComplete && mayAct }),
     faults: ['reject'],
     shards: 3,
     withinSeeds: 80,
@@ -114,7 +114,7 @@ const ROOM_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a message of an older membership counts',
     what: 'rooms change their coordinator with the membership, so the old one may not assign owners',
-    rules: mistaken('rooms', { acceptsView: () => true }),
+    rules: mistaken('rooms', { acceptsMembership: () => true }),
     faults: ['crash', 'loss', 'reorder', 'delay', 'hang'],
     shards: 3,
     firstSeed: 190,
@@ -123,7 +123,7 @@ const ROOM_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a room is opened by any grant that arrives',
     what: 'datagrams can be late or duplicated: a grant is valid once, from the current coordinator',
-    rules: mistaken('rooms', { mayOpen: () => true, acceptsView: () => true }),
+    rules: mistaken('rooms', { mayOpen: () => true, acceptsMembership: () => true }),
     faults: ['crash', 'loss', 'duplicate', 'reorder', 'delay', 'hang'],
     shards: 3,
     withinSeeds: 80,

@@ -30,7 +30,8 @@ export interface HandoffFacts {
 
 export const MOVE_RULES = {
   /** Whether to process a message. A change of membership makes all earlier agreements about migrations void. */
-  acceptsView: (installed: MembershipId, sent: MembershipId): boolean => compareMemberships(installed, sent) === 0,
+  acceptsMembership: (installed: MembershipId, sent: MembershipId): boolean =>
+    compareMemberships(installed, sent) === 0,
   /** What the target does when the old owner asks it to resume the room. `wait`: its copy still lacks ticks. */
   mayOpen({ epoch, tick, held: copy, answered, mayAct }: HandoffFacts): 'open' | 'wait' | 'refuse' {
     if (answered !== undefined || !mayAct || copy === undefined) return 'refuse'

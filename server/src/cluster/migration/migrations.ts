@@ -120,7 +120,7 @@ export class Migrations implements Protocol<MigrationMessage> {
   receive(from: ShardId, message: MigrationMessage, nowMs: number): void {
     const { memory, rules } = this.#context
     if (this.#isOver || memory.membership === undefined || memberOf(memory.membership, from) === undefined) return
-    if (!rules.acceptsView(idOf(memory.membership), message.view)) return
+    if (!rules.acceptsMembership(idOf(memory.membership), message.view)) return
     this.#receive(from, message, nowMs)
     this.#beginNext(nowMs)
   }

@@ -7,7 +7,7 @@ import type { OwnershipCallbacks } from './api.ts'
 import type { EndedRooms } from './ended-rooms.ts'
 import type { Ring, TextHash } from './hash-ring.ts'
 import type { RoomMessageBody } from './messages.ts'
-import type { ownershipRules, RoomRules } from './ownership-rules.ts'
+import type { RoomRules } from './ownership-rules.ts'
 
 export interface ClusterRoomsOptions {
   /** @internal How long a room without a copy waits for its removed shard to rejoin, before it is lost. */
@@ -43,11 +43,10 @@ export interface InstalledMembership {
   readonly awaited: ReadonlyMap<string, number>
 }
 
-export interface OwnershipContext extends Required<Omit<ClusterRoomsOptions, 'life' | 'mayAct' | 'onOver' | 'rules'>> {
+export interface OwnershipContext extends Required<Omit<ClusterRoomsOptions, 'life' | 'mayAct' | 'onOver'>> {
   readonly shardId: ShardId
   readonly hasLease: (nowMs: number) => boolean
   readonly onRoomEnded: (id: string, epoch: RoomEpoch) => void
-  readonly rules: ReturnType<typeof ownershipRules>
   readonly callbacks: OwnershipCallbacks
   /** Rooms that have ended, as far as this shard knows. */
   readonly ended: EndedRooms

@@ -85,15 +85,16 @@ export const ROOM_RULES = {
    * Whether to process a message from another shard. With different memberships, the two may disagree about who
    * coordinates the room. A shard that needs an answer repeats its message.
    */
-  acceptsView: (installed: MembershipId, sent: MembershipId): boolean => compareMemberships(installed, sent) === 0,
+  acceptsMembership: (installed: MembershipId, sent: MembershipId): boolean =>
+    compareMemberships(installed, sent) === 0,
   /**
    * Whether a coordinator may give a room an owner, or say that the room does not exist. No other shard may run the
    * room then. Without a lease, the coordinator may have been removed, and another shard may be the coordinator.
    */
-  mayName: ({ claimsComplete, takeoverFromMs, mayAct, nowMs }: CoordinatorKnowledge): boolean =>
+  mayAssignOwner: ({ claimsComplete, takeoverFromMs, mayAct, nowMs }: CoordinatorKnowledge): boolean =>
     claimsComplete && mayAct && nowMs >= takeoverFromMs,
   /** Whether a coordinator may say which shard runs a room. Without a lease, the room may have another owner by now. */
-  maySay: ({ mayAct }: CoordinatorKnowledge): boolean => mayAct,
+  mayReportOwner: ({ mayAct }: CoordinatorKnowledge): boolean => mayAct,
   /** `issued`: how many epochs this coordinator has given out since the membership changed, including the new epoch. */
   nextEpoch: ({ generation, number }: MembershipId, issued: number): RoomEpoch => ({
     generation,
@@ -109,27 +110,27 @@ export const ROOM_RULES = {
     isFromHome &&
     mayAct,
   /** Whether an owner must close its room, because another owner has a greater epoch. */
-  isOutranked: (mine: RoomEpoch, other: RoomEpoch): boolean => compareEpochs(mine, other) < 0,
+  isSuperseded: (mine: RoomEpoch, other: RoomEpoch): boolean => compareEpochs(mine, other) < 0,
   /** Whether a room needs a new owner. An owner or an end that is older than the newest copy does not count. */
-  needsHeir: ({ held: copy, run, over }: RoomEpochs): boolean =>
+  needsNewOwner: ({ held: copy, run, over }: RoomEpochs): boolean =>
     (run === undefined || compareEpochs(run, copy) < 0) && (over === undefined || compareEpochs(over, copy) < 0),
   /**
    * Picks the best copy of a room: the one from the latest owner, and of several such copies the one with the latest
    * tick. If copies are equally good, the first in the list is taken.
    */
-  bestHolder(standbys: readonly StandbyCandidate[]): StandbyCandidate | undefined {
+  bestStandby(standbys: readonly StandbyCandidate[]): StandbyCandidate | undefined {
     return chooseCopy(standbys)
   },
   /**
    * Whether a shard reports a room as running after a change of membership. A room that was stopped for a migration is
    * reported as a copy instead, so that any shard with a copy can be chosen to resume it.
    */
-  isRun: ({ halted }: { readonly halted: boolean }): boolean => !halted,
+  claimsAsRunning: ({ halted }: { readonly halted: boolean }): boolean => !halted,
   /**
    * Whether a coordinator may reserve an epoch for a room's next owner. Only the present owner may ask for it, and only
    * the shard that asked for the last one may replace it. Without all reports, there may be a newer owner.
    */
-  mayRename: ({ home, asker, under, owner, toIsMember, before }: ReassignmentFacts): boolean =>
+  mayReassign: ({ home, asker, under, owner, toIsMember, before }: ReassignmentFacts): boolean =>
     home.claimsComplete &&
     home.mayAct &&
     toIsMember &&
@@ -142,21 +143,6 @@ export const ROOM_RULES = {
 }
 
 export type RoomRules = Readonly<typeof ROOM_RULES>
-
-/** The keys of `ROOM_RULES` are public, and cannot change. The protocol calls the rules by the glossary's words. */
-export function ownershipRules(rules: RoomRules = ROOM_RULES) {
-  return {
-    ...rules,
-    acceptsMembership: rules.acceptsView,
-    mayAssignOwner: rules.mayName,
-    mayReportOwner: rules.maySay,
-    mayReassign: rules.mayRename,
-    isSuperseded: rules.isOutranked,
-    needsNewOwner: rules.needsHeir,
-    bestStandby: rules.bestHolder,
-    claimsAsRunning: rules.isRun,
-  }
-}
 
 /** Explains to people why a coordinator cannot answer now. */
 export function whyUndecided({ claimsComplete, mayAct, nowMs, takeoverFromMs }: CoordinatorKnowledge): string {

@@ -31,7 +31,7 @@ import { type RingSample, sampleRing } from './hash-ring-sample.ts'
 import type { LateJournals } from './late-journals.ts'
 import { LocationRequests } from './location-requests.ts'
 import { MAX_AWAITED, type RoomClaim, type RoomMessage, type RoomMessageBody } from './messages.ts'
-import { ownershipRules } from './ownership-rules.ts'
+import { ROOM_RULES } from './ownership-rules.ts'
 import { ReassignmentRequests } from './reassignment-requests.ts'
 import { RoomOwner } from './room-owner.ts'
 
@@ -57,7 +57,7 @@ export class Ownership implements Protocol<RoomMessage> {
       ...options,
       shardId: options.life,
       returnMs: options.returnMs ?? 0,
-      rules: ownershipRules(options.rules),
+      rules: options.rules ?? ROOM_RULES,
       hasLease: options.mayAct,
       onRoomEnded: options.onOver ?? (() => {}),
       versionOf: options.versionOf ?? (() => undefined),

@@ -40,7 +40,7 @@ const cases: readonly (readonly [string, MoveCase, number])[] = [
 
 /** Bugs that the test puts in on purpose. Each one replaces a rule of the move protocol by a wrong one. */
 const mistakes: readonly (readonly [string, MoveCase, Partial<MoveRules>])[] = [
-  ['the target accepts a handoff from another membership', same, { acceptsView: () => true }],
+  ['the target accepts a handoff from another membership', same, { acceptsMembership: () => true }],
   [
     'the target accepts a handoff that it has already answered',
     base,

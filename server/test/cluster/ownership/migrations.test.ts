@@ -165,8 +165,8 @@ describe('a room that is moved', () => {
   })
 
   it.each([
-    ['a stopped room is reported as running', { isRun: () => true }],
-    ['the coordinator gives an epoch to any shard that asks', { mayRename: () => true }],
+    ['a stopped room is reported as running', { claimsAsRunning: () => true }],
+    ['the coordinator gives an epoch to any shard that asks', { mayReassign: () => true }],
     ['any shard that reports to run a room is registered', { mayRegister: () => true }],
   ] satisfies [string, Partial<RoomRules>][])('finds the seeded bug: %s', (_mistake, rules) => {
     expect(moving(rules)).not.toEqual([])

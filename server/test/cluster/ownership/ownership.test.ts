@@ -280,7 +280,7 @@ describe('one owner for each room', () => {
   })
 
   it('a shard closes its room when the coordinator knows a newer owner, even if that message is lost at first', () => {
-    const rig = started(3, { rules: { mayName: ({ mayAct }) => mayAct } })
+    const rig = started(3, { rules: { mayAssignOwner: ({ mayAct }) => mayAct } })
     const id = idWith({ members: [0, 1, 2], home: 2 }, { members: [0, 1], home: 1 })
     rig.shard(2).load = 1
     rig.shard(1).load = 1
@@ -302,12 +302,12 @@ describe('one owner for each room', () => {
   })
 
   it.each([
-    ['an owner is assigned before all members have reported', { mayName: ({ mayAct }) => mayAct }],
+    ['an owner is assigned before all members have reported', { mayAssignOwner: ({ mayAct }) => mayAct }],
     [
       'rooms are taken over before the leases of removed shards have ended',
-      { mayName: (coordinator) => coordinator.claimsComplete && coordinator.mayAct },
+      { mayAssignOwner: (coordinator) => coordinator.claimsComplete && coordinator.mayAct },
     ],
-    ['messages from earlier memberships count', { acceptsView: () => true, mayOpen: ({ seen }) => !seen }],
+    ['messages from earlier memberships count', { acceptsMembership: () => true, mayOpen: ({ seen }) => !seen }],
     ['an assignment counts again when it arrives twice', { mayOpen: () => true }],
     ['epochs do not grow', { nextEpoch: () => ({ generation: 1, view: 1, k: 1 }) }],
   ] satisfies [string, NonNullable<ConstructorParameters<typeof Rig>[1]>['rules']][])(

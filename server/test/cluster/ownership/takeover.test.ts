@@ -305,15 +305,15 @@ describe('while the membership changes on a bad network', () => {
   it.each([
     [
       'rooms are taken over before all members have reported',
-      { mayName: ({ mayAct, nowMs, takeoverFromMs }) => mayAct && nowMs >= takeoverFromMs },
+      { mayAssignOwner: ({ mayAct, nowMs, takeoverFromMs }) => mayAct && nowMs >= takeoverFromMs },
     ],
     [
       'rooms are taken over before the leases of removed shards have ended',
-      { mayName: (coordinator) => coordinator.claimsComplete && coordinator.mayAct },
+      { mayAssignOwner: (coordinator) => coordinator.claimsComplete && coordinator.mayAct },
     ],
-    ['ended rooms are taken over', { needsHeir: ({ run }) => run === undefined }],
+    ['ended rooms are taken over', { needsNewOwner: ({ run }) => run === undefined }],
     ['an assignment counts again when it arrives twice', { mayOpen: () => true }],
-    ['assignments from earlier memberships count', { acceptsView: () => true, mayOpen: ({ seen }) => !seen }],
+    ['assignments from earlier memberships count', { acceptsMembership: () => true, mayOpen: ({ seen }) => !seen }],
   ] satisfies [string, Partial<RoomRules>][])('finds the seeded bug: %s', { tags: ['long'] }, (_mistake, rules) => {
     expect(numbers(12).some((seed) => churn(seed, rules).violations.length > 0)).toBe(true)
   })
