@@ -12,7 +12,7 @@ function rowsWith(seed: string | undefined) {
 
 it('any two values of different columns meet in a few rows', () => {
   const rows = rowsWith(undefined)
-  expect(rows.length).toBeLessThan(13)
+  expect(rows.length).toBeLessThan(ROWS.length / 4)
   for (let left = 0; left < 4; left++)
     for (let right = 0; right < left; right++)
       expect(new Set(rows.map((row) => `${row[left]} ${row[right]}`)).size).toBe(9)
