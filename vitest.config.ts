@@ -53,7 +53,8 @@ function kindsIn(mode: string): Record<string, TestUserConfig & { include: strin
       execArgv: [...SOURCE_FLAGS, ...FOR_SHORT_RUNS, '--min-semi-space-size=32', '--initial-old-space-size=512'],
       testTimeout: mode === 'search' ? 0 : 600_000,
       hookTimeout: 600_000,
-      ...loadedByNode(/\.ts$/),
+      // The docs' games need Vite, as for `?raw`.
+      ...loadedByNode(/^(?!.*\/(docs\/(test|\.vitepress)|test-output)\/).*\.ts$/),
     },
   }
 }

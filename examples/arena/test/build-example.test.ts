@@ -7,7 +7,8 @@ import { buildExample, builtExample } from '../../build-example.ts'
 
 const BUILT = 'dist/server/game.mjs'
 const FILES = {
-  'tickmesh/src/cli/main.ts': `import { cpSync } from 'node:fs'; cpSync('src/game.ts', '${BUILT}'); process.exit()`,
+  'tickmesh/src/cli/main.ts': `import('../../../fake-build.mjs')`,
+  'fake-build.mjs': `import { cpSync } from 'node:fs'; cpSync('src/game.ts', '${BUILT}'); process.exit()`,
   'shared/src/index.ts': '',
   'client-sdk/src/index.ts': '',
   'package-lock.json': '',
@@ -61,7 +62,7 @@ it('a later server gets the cached build, unless a source or a variable of Vite 
   await builtExample(root)
   writeFileSync(join(root, 'src/game.ts'), 'other')
   expect(builtIn(await builtExample(root))).toBe('other')
-  writeFileSync(join(root, '../../tickmesh/src/cli/main.ts'), 'throw new Error("built again")')
+  writeFileSync(join(root, '../../fake-build.mjs'), 'throw new Error("built again")')
   expect(builtIn(await builtExample(root))).toBe('other')
   vi.stubEnv('VITE_SERVER_URL', 'ws://game.test')
   onTestFinished(() => void vi.unstubAllEnvs())

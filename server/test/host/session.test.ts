@@ -43,7 +43,7 @@ describe('the handshake', () => {
     [
       'PROTOCOL_MISMATCH',
       { protocol: PROTOCOL_VERSION + 1 },
-      [`protocol ${PROTOCOL_VERSION + 1}`, `server at most ${PROTOCOL_VERSION}`],
+      [`protocol ${PROTOCOL_VERSION + 1}`, `the server ${PROTOCOL_VERSION}`],
     ],
     ['GAME_MISMATCH', { game: 'runners' }, ['"runners"', '"walkers"']],
     ['SCHEMA_MISMATCH', { schema: 0xabc }, ['00000abc', walkers.schemaHash.toString(16).padStart(8, '0')]],

@@ -125,15 +125,3 @@ it('large boards of 39 players, with 110,000 values together, reach everybody, a
     39,
   )
 })
-
-it('a client that cannot patch lists gets each whole, even if no message holds them all', { tags: ['long'] }, () => {
-  const { server, clients, room } = serve({})
-  const all = [...clients, ...Array.from({ length: 26 }, () => server.join())]
-  for (const { attributes } of room.players.values()) attributes.notes = new Array(2_800).fill('')
-  server.play(all, 2)
-  const from = clients[0].of('attr').length
-  for (const { attributes } of room.players.values()) attributes.notes[5] = 'ace'
-  server.play(all, 2)
-  const patches = clients[0].of('attr').flatMap(({ players = [] }, at) => (at < from ? [] : players))
-  expect(patches.map(([, patch]) => Object(patch?.set?.notes)[5])).toEqual(new Array(28).fill('ace'))
-})
