@@ -9,6 +9,7 @@ import { describe, expect, test } from 'vitest'
 import { rounds } from '../../scripts/rigs/rounds.ts'
 import { checkWithCopies } from '../../tickmesh/src/testing/check/check-game.ts'
 import { withUnknownOptions } from '../../tickmesh/src/testing/check/unknown-options.ts'
+import { withStandInEffects } from '../../tickmesh/src/testing/stand-in-effects.ts'
 import { shareUncheckedSources } from '../../tickmesh/test/check/unchecked-sources.ts'
 import { allProjects, type Project, projectsOf, writeProjects } from '../.vitepress/projects.ts'
 import { commentExamples } from './comment-examples.ts'
@@ -41,7 +42,9 @@ describe.each(games)('$name', ({ name, files }) => {
   const code = join(folder, name, files.has('src/server.ts') ? 'src/server.ts' : 'src/game.ts')
 
   test('plays, and tickmesh check finds no problem', async () => {
-    const checked = (await import(code)) as CheckedGame<Shape>
+    const written = (await import(code)) as CheckedGame<Shape>
+    // As in `tickmesh check`. A real effect answers in real time, so two runs of a match would differ.
+    const checked = { ...written, rules: withStandInEffects(written.rules) }
     const copies = { forServer: async () => checked, forPage: async () => checked.game }
     // Unlike `checkGame`, this also looks at the screens.
     const check = () => checkWithCopies(checked, copies, { seconds: rounds(2, 15) })

@@ -537,9 +537,9 @@ it('a server outside a cluster refuses lobby clients', async () => {
 
 it('a client with a banned address or identity can neither join a room nor open the lobby', async () => {
   const banned = new Set<string>()
-  const refused = async (address: string, hello: object): Promise<string | undefined> => {
-    const authenticate = ({ auth }: { auth?: string | undefined }) => ({ id: auth })
-    const server = new TestServer(walkers, walkerRules, { banned: () => new Set(banned), authenticate })
+  const refused = async (address: string, hello: object, hasLogins = true): Promise<string | undefined> => {
+    const logins = hasLogins && { authenticate: ({ auth }: { auth?: string | undefined }) => ({ id: auth }) }
+    const server = new TestServer(walkers, walkerRules, { banned: () => new Set(banned), ...logins })
     const [near, far] = createLinkPair(server.scheduler)
     server.host.accept(far, { address })
     const client = new Visitor(near)
@@ -564,6 +564,7 @@ it('a client with a banned address or identity can neither join a room nor open 
     banned.add('203.0.113.7').add('2001:db8:1:2::99')
     expect(await refused('203.0.113.7', { t, auth: 'ada' })).toBe('JOIN_REFUSED')
     expect(await refused('2001:db8:1:2::/64', { t, auth: 'ada' })).toBe('JOIN_REFUSED')
+    expect(await refused('203.0.113.7', { t }, false)).toBe('JOIN_REFUSED')
     expect(await refused('203.0.113.8', { t, auth: 'ada' })).toBe(usual)
     banned.add('mallory')
     expect(await refused('203.0.113.8', { t, auth: 'mallory' })).toBe('JOIN_REFUSED')

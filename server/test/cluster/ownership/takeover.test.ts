@@ -55,6 +55,35 @@ describe('a room whose owner was removed', () => {
     expect(equal.runners(ID)).toEqual([lifeOf(2)])
   })
 
+  it('continues from the next copy once its coordinator has a lease again', () => {
+    const rig = started()
+    rig.hold(0, ID, 90)
+    rig.hold(3, ID, 94)
+    rig.shard(3).refusesTakeover = true
+    // The lease ends while the coordinator waits for that refusal.
+    rig.drops = (_from, to, { t }) => {
+      if (t === 'open' && to === lifeOf(3)) rig.shard(2).leaseEndMs = rig.nowMs
+      return false
+    }
+    rig.kill(4)
+    rig.install(REST)
+    rig.run(300)
+    expect(rig.runners(ID)).toEqual([])
+    rig.shard(2).leaseEndMs = Number.POSITIVE_INFINITY
+    rig.run(1_000)
+    expect([rig.runners(ID), rig.violations]).toEqual([[lifeOf(0)], []])
+  })
+
+  it("is not revived from a returning shard's copy if no record says that it lacks an owner", () => {
+    const rig = new Rig(5)
+    rig.shard(3).copies.set(ID, { id: ID, epoch: { generation: 1, view: 0, k: 7 }, tick: 90, mayBeStale: true })
+    // Without this message, the shard keeps its copy.
+    rig.drops = (_from, _to, { t }) => t === 'over'
+    rig.install(ALL)
+    rig.run(1_000)
+    expect([rig.runners(ID), rig.shards.flatMap(({ lost }) => lost)]).toEqual([[], []])
+  })
+
   it('catches up in slices after the current room, but before others if a client asks for it', () => {
     const rig = started()
     const ids = [ID, 'b', 'c', 'd']
