@@ -9,5 +9,6 @@ export const FOR_LIGHT_LOAD = [...SOURCE_FLAGS, ...LIGHT_LOAD_FLAGS]
  * With these flags it optimizes later and less. No core is free for parallel garbage collection, either.
  */
 export const OPTIMIZE_LESS = ['--invocation-count-for-turbofan=30000', '--no-flush-bytecode', '--single-threaded-gc']
-/** The same for WebAssembly, too. */
-export const FOR_SHORT_RUNS = [...OPTIMIZE_LESS, '--wasm-tiering-budget=100000000']
+/** The same for WebAssembly, too. The Node of node-for-uws.ts lacks these flags. */
+export const FOR_SHORT_RUNS =
+  process.env.BORROWED_NODE === undefined ? [...OPTIMIZE_LESS, '--wasm-tiering-budget=100000000'] : []
