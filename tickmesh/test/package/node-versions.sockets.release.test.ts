@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { nodeForUws } from '../../../scripts/rigs/node-for-uws.ts'
 import { nodeOf } from '../../../scripts/rigs/other-node.ts'
 import { run } from './commands.ts'
 import { PackedGame } from './packed-game.ts'
@@ -68,7 +69,8 @@ it.for([
 ] as const)('Node %s serves and plays a game with the transport %s, on %s', async ([major, asked, used]) => {
   // The server would look for bans in an earlier test's database, which Node 20 cannot open.
   packed.delete('data')
-  const printed = await run(packed.folder, [await nodeOf(major), 'node-program.mjs', asked])
+  const { path, env } = major === '20' ? await nodeForUws() : { path: process.execPath, env: {} }
+  const printed = await run(packed.folder, [path, 'node-program.mjs', asked], env)
   // Node may print warnings after the result.
   const result = JSON.parse(printed.split('\n')[0] ?? '')
   expect(result.node).toMatch(new RegExp(`^v${major}\\.`))
