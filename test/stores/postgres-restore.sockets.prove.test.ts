@@ -146,7 +146,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
 
   it('a server without players keeps no connection, and knows a ban at the first join after a restart', async () => {
     const url = await POSTGRES.create()
-    // By default, a join waits only 4 s for the bans. On a busy machine, PostgreSQL takes longer to recover.
+    // A join waits 4 s for the ban list, then uses the stale one. This limit gives PostgreSQL time to restart.
     const limits = { handshakeMs: 60_000 }
     const { visit, get } = await savingServer(url, { lobby: true, roomIdleMs: 600_000, limits })
     await (await visit('ann')).leave()

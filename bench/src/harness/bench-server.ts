@@ -38,7 +38,7 @@ const PROGRAMS = {
 }
 /** The crowd counts from this long after the server has begun to measure. */
 const SERVER_BEGINS_MS = 150
-/** By then, a server has closed the rooms that its players have left. */
+/** How long a server needs to close its rooms after their players have left. */
 const ROOMS_END_MS = 800
 
 interface Programs {

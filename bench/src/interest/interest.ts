@@ -17,7 +17,7 @@ import { figuresTable, finish, heading } from '../report.ts'
 import { type FieldPlan, makeInterestGame, SNAPSHOT_RATE, TICK_RATE } from './interest-game.ts'
 import type { ServerPlan } from './interest-server-process.ts'
 
-/** By then V8 has compiled the code, and everything moves. Short runs wait less. */
+/** Gives V8 time to optimize the code, and all entities time to start moving. Short runs use a shorter warm-up. */
 const WARM_UP_MS = 3_000
 /** With fewer of the due ticks, inputs or snapshots, the machine was too busy. */
 const MIN_SHARE = 0.97

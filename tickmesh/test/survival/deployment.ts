@@ -120,7 +120,7 @@ async function deploymentOf({ expect, onTestFailed, onTestFinished }, { game, bu
       for (const each of stopping) each.process.kill(signal)
       await Promise.all(stopping.map(({ exited }) => exited))
     },
-    /** By default, a room's player has the room's name as its account. */
+    /** Joins a room. Unless `options` has `auth`, the player's account id is the room's name. */
     async enter(room, options = {}) {
       const player = await join(game, `ws://127.0.0.1:${ports[0]}`, { room, auth: room, retryMs: 60_000, ...options })
       players.push(player)

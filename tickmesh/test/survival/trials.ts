@@ -7,7 +7,7 @@ export const POSTGRES = { hasPostgres: true }
 
 export const save = (player) => player.request('save', {}, { timeoutMs: 90_000 })
 
-/** Every match must go on exactly where it was, and the backend must book all that is owed exactly once. */
+/** Each match must resume without losing progress, and the backend must get each payout exactly once. */
 export const goesOn = (name, event, options) => ({
   name,
   ...options,

@@ -92,7 +92,7 @@ export type LobbyClientMessage =
       /** As in `create`. */
       readonly hurries?: true
     }
-  /** By its number `n`, the line is confirmed by `said` or `unsaid`, and shown once, however often it is sent. */
+  /** Sends a chat line. The lobby answers `said` or `unsaid` with the same `n`, and uses `n` to drop duplicates. */
   | { readonly t: 'say'; readonly channel: string; readonly text: string; readonly n: number }
   /** Subscribes to a chat channel. The newest messages are sent at once. */
   | { readonly t: 'listen'; readonly channel: string }
