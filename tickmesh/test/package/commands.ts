@@ -7,7 +7,7 @@ import { expect } from 'vitest'
 
 export const repository = fileURLToPath(new URL('../../..', import.meta.url))
 
-type Variables = Readonly<Record<string, string>>
+type Variables = Readonly<NodeJS.ProcessEnv>
 
 /** npm reads settings of the npm that runs the tests from variables, such as the folder of the project. */
 const environment = {
