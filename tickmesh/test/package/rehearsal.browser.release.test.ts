@@ -1,5 +1,5 @@
 /** Rehearses a release: the workflow's own step publishes to a registry on loopback, from which games are made and played. */
-import { mkdtemp, readFile, realpath, rm } from 'node:fs/promises'
+import { mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
@@ -46,9 +46,19 @@ async function createWith(name: 'npm' | 'pnpm' | 'Bun'): Promise<string> {
   return join(folder, game)
 }
 
+/** The package, after the first step of a release: the changelog's newest section gets the version's number. */
+async function releasedTarball(): Promise<string> {
+  await run(folder, ['tar', '-xzf', await tarball()])
+  const changelog = join(folder, 'package', 'CHANGELOG.md')
+  await writeFile(changelog, (await read(changelog)).replace(/^## Unreleased/m, `## ${version}`))
+  await run(folder, ['tar', '-czf', 'released.tgz', 'package'])
+  return join(folder, 'released.tgz')
+}
+
 beforeAll(async () => {
   folder = await realpath(await mkdtemp(join(tmpdir(), 'tickmesh-rehearsal-')))
-  await run(repository, ['node', 'scripts/release/pack.ts', await tarball(), join(folder, 'packages')], GITHUB)
+  const released = await releasedTarball()
+  await run(repository, ['node', 'scripts/release/pack.ts', released, join(folder, 'packages')], GITHUB)
   verdaccio = await OwnRegistry.start(folder)
   await publish()
 })
