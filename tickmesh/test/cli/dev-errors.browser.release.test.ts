@@ -12,6 +12,12 @@ it("shows the server's errors in the overlay until they are mended, and the page
   const server = (code: string) =>
     own.write({ 'src/server.ts': `${rules}export const rules = defineRules(game, {\n${code}\n})` })
   server("onJoin: (room) => room.setAttributes({ greeting: 'hello' }), level: missing,")
+  // The title follows the greeting.
+  own.change(
+    'src/page.ts',
+    'document.title = room.attributes.greeting',
+    'setInterval(() => (document.title = room.attributes.greeting), 50)',
+  )
   const dev = own.run('dev', '--port', '0', '--host', '127.0.0.1')
   const [, address = ''] = await dev.prints(/(http:\S+)/)
   const page = await browser.newPage()
@@ -27,6 +33,8 @@ it("shows the server's errors in the overlay until they are mended, and the page
 
   server("onTick() { throw new Error('no ball') },")
   await shows(/was undone.*no ball[\s\S]*src\/server\.ts:5:[\s\S]*> +5 \| onTick/)
+  // The error comes before the page has joined, and a match without players would not outlast the next edits.
+  await expect.poll(() => page.title().catch(() => 'loading'), { timeout: 60_000 }).toBe('')
   // This page joins no room, so it causes no error itself.
   own.write({ 'later.html': '<!doctype html><title>Later</title>' })
   const later = await browser.newPage()
@@ -39,8 +47,6 @@ it("shows the server's errors in the overlay until they are mended, and the page
 
   server("onRestore: (room) => room.setAttributes({ greeting: 'mended' }),")
   await shows(/^$/)
-  // The page has kept its seat, and reads the greeting only when it loads.
-  await page.reload()
   await expect.poll(() => page.title().catch(() => ''), { timeout: 60_000 }).toBe('mended')
   await shows(/^$/)
 
