@@ -75,3 +75,16 @@ describe('playSound', () => {
     expect(build).toHaveBeenLastCalledWith(0.5, undefined, 300)
   })
 })
+
+it('after a failed download of ZzFX, the next sound asks for it again', async () => {
+  vi.resetModules()
+  const { withZzfx } = await import('../src/sound/load-zzfx.ts')
+  void (await import('../src/sound/index.ts')).audio.resume()
+  const heard: string[] = []
+  vi.doMock('zzfx', () => Promise.reject(new TypeError('Failed to fetch')))
+  withZzfx(() => {})
+  await vi.dynamicImportSettled()
+  vi.doMock('zzfx', () => ({ ZZFX: { audioContext: new FakeContext() } }))
+  withZzfx(() => heard.push('second'))
+  await expect.poll(() => heard).toEqual(['second'])
+})

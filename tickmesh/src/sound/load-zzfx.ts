@@ -24,7 +24,10 @@ export function withZzfx(sound: Sound): void {
 }
 
 async function load(context: AudioContext): Promise<void> {
-  const { ZZFX } = await import('zzfx')
+  const { ZZFX } = await import('zzfx').catch(() => ({ ZZFX: undefined }))
+  // The download fails while the server restarts. The next sound asks again.
+  isWanted = ZZFX !== undefined
+  if (ZZFX === undefined) return
   // ZzFX has made a context of its own. A page needs only one.
   void ZZFX.audioContext.close()
   ZZFX.audioContext = context
