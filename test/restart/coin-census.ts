@@ -1,5 +1,5 @@
 /** Counts the coins in the rows of a database. */
-import { readWorld } from '../../server/src/features/saves/stored-world.ts'
+import { readWorld } from '../../server/src/features/worlds/stored-world.ts'
 import { coinGame, type Purse, purse } from './coin-game.ts'
 
 export interface SavedRow {

@@ -1,7 +1,7 @@
 /** Which stored matches resume, on a single server and on shards, and what happens to the others. */
 import { defineGame, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
-import { readWorld } from '../../server/src/features/saves/stored-world.ts'
+import { readWorld } from '../../server/src/features/worlds/stored-world.ts'
 import { CrashLoopGuard } from '../../server/src/journal/crash-loop-guard.ts'
 import { ResumingRooms } from '../../server/src/journal/resuming-rooms.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'

@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { SeededRandom } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../scripts/rigs/rounds.ts'
-import { applyPatch, makePatch } from '../../server/src/features/saves/byte-patch.ts'
+import { applyPatch, makePatch } from '../../server/src/features/worlds/byte-patch.ts'
 
 function noise(seed: number, length: number, values = 256): Uint8Array {
   const random = new SeededRandom(seed)

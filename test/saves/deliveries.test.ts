@@ -3,7 +3,7 @@ import { type Delivery, defineCharacter, defineGame, defineRules } from 'tickmes
 import { testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it, vi } from 'vitest'
-import { deliver } from '../../server/src/features/saves/deliver.ts'
+import { deliver } from '../../server/src/features/deliveries/deliver.ts'
 
 const game = defineGame({ id: 'shop' })
 const wallet = defineCharacter({ initial: { coins: 0, orders: [] as string[] } })

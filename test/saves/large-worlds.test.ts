@@ -2,7 +2,7 @@
 import { defineGame, defineRules, int, list, SeededRandom } from 'tickmesh'
 import { Lab, type LabOptions } from 'tickmesh/testing/advanced'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { readWorld } from '../../server/src/features/saves/stored-world.ts'
+import { readWorld } from '../../server/src/features/worlds/stored-world.ts'
 import { CollectionFieldRegistry } from '../../shared/src/blocks/collection-field-registry.ts'
 import { blockDeltaEncoder } from '../../shared/src/wire/blocks/encode-blocks.ts'
 import { GoldAuditor, purse } from './town.ts'

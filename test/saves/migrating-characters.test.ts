@@ -1,6 +1,6 @@
 import { defineCharacter, defineGame, flags, int, toPlain } from 'tickmesh'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { CharacterCopies } from '../../server/src/features/saves/character-copies.ts'
+import { CharacterCopies } from '../../server/src/features/characters/character-copies.ts'
 import { ResumeRig } from '../resume/resume-rig.ts'
 import { ALL, knights, NARROWED, NEW, RICH, store, stored } from './knights.ts'
 import { byHand, character, declared, type Knight, type KnightRoom, type KnightRules } from './knights-lab.ts'

@@ -1,7 +1,7 @@
 import { bool, defineCharacter, defineGame, defineRules, entityRef, fixed, int, list, record, toPlain } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
-import { dryRunCharacter } from '../../server/src/features/saves/character-load-dry-run.ts'
+import { dryRunCharacter } from '../../server/src/features/characters/character-load-dry-run.ts'
 import { failTick } from '../../server/test/room/fail-tick.ts'
 import { knights, MENDABLE, NARROWED, NEW, RICH, stack, stored, storedRow } from './knights.ts'
 import { character, declared, type KnightRoom, knightsLab, withAnn } from './knights-lab.ts'

@@ -1,6 +1,6 @@
 /** A game whose players drop their gold on the ground, and a store that counts all gold after each save. */
 import { axis, defineCharacter, defineGame, defineRules, type Game, grid, int, level, list, type Rules } from 'tickmesh'
-import { readWorld } from '../../server/src/features/saves/stored-world.ts'
+import { readWorld } from '../../server/src/features/worlds/stored-world.ts'
 import type { Content, Store } from '../../server/src/store/store-api.ts'
 import { piecesOf } from '../../server/src/store/world-pieces.ts'
 

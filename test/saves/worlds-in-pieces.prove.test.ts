@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { withPieces } from '../../server/src/database/read-all-saves.ts'
 import { loadSqlite } from '../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../server/src/database/sqlite-store.ts'
-import { readWorld } from '../../server/src/features/saves/stored-world.ts'
+import { readWorld } from '../../server/src/features/worlds/stored-world.ts'
 import type { Operation, Store } from '../../server/src/store/store-api.ts'
 import { purse } from './town.ts'
 

@@ -1,6 +1,6 @@
 /** What the parts of `server.accounts` work with. A server and the command `tickmesh account` each bring their own. */
 import { NetError } from '@tickmesh/shared'
-import type { SavingGame } from '../features/saves/saved-fields.ts'
+import type { SavingGame } from '../features/characters/saved-fields.ts'
 import { isStorableName } from '../store/account.ts'
 import { RECORD_ENTRIES } from '../store/admin-api.ts'
 import type { AuditLog } from '../store/audit-log.ts'

@@ -1,7 +1,7 @@
 /** Waits until a pending edit is saved. A room that has the character applies it. Otherwise this takes the row, and does so. */
 import { parseJson } from '@tickmesh/shared/internal'
-import type { CharacterValidator } from '../features/saves/character-validator.ts'
-import { changesOf, settleEdit, unpackEdit } from '../features/saves/pending-edit.ts'
+import type { CharacterValidator } from '../features/characters/character-validator.ts'
+import { changesOf, settleEdit, unpackEdit } from '../features/deliveries/pending-edit.ts'
 import type { Requests } from '../store/database.ts'
 import { EDIT, type EditStatus } from '../store/delivery-api.ts'
 import type { FailedAnswer } from '../store/outbox-api.ts'

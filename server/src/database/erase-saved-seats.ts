@@ -1,6 +1,6 @@
 /** Takes an erased account out of the seats that worlds have saved, also in their earlier states. It reads all worlds. */
 import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
-import { withErasedSeats } from '../features/saves/erased-seats.ts'
+import { withErasedSeats } from '../features/worlds/erased-seats.ts'
 import type { Requests } from '../store/database.ts'
 import { splitKey, WORLD_PREFIX } from '../store/row-key.ts'
 import type { Given, Operation, Result, WorldState } from '../store/store-api.ts'

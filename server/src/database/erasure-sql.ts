@@ -1,4 +1,4 @@
-/** The step that keeps a save from writing the seat of an erased account. See features/saves/seat-erasures.ts. */
+/** The step that keeps a save from writing the seat of an erased account. See features/worlds/seat-erasures.ts. */
 import { createHash } from 'node:crypto'
 import type { Erasure, Save } from '../store/store-api.ts'
 import { tableOf } from './transaction.ts'

@@ -1,7 +1,7 @@
 /** `@tickmesh/server/database`: what the commands of `tickmesh` need of the database. Games cannot rely on it. */
 
 export { checkedPath, whyNoPath } from '../env/validate-path.ts'
-export { changeText } from '../features/saves/admin-character-edits.ts'
+export { changeText } from '../features/deliveries/admin-character-edits.ts'
 export { AuditLog } from '../store/audit-log.ts'
 export { Database } from '../store/database.ts'
 export type { EarlierState } from '../store/store-api.ts'

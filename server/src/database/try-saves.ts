@@ -3,10 +3,10 @@
  * code by which a server loads them. Games cannot rely on it.
  */
 import type { CompiledGame } from '@tickmesh/shared/internal'
-import { nameOf } from '../features/saves/character-data.ts'
-import { dryRunCharacter } from '../features/saves/character-load-dry-run.ts'
-import { readStored } from '../features/saves/stored-character.ts'
-import { dryRunWorld } from '../features/saves/world-load-dry-run.ts'
+import { nameOf } from '../features/characters/character-data.ts'
+import { dryRunCharacter } from '../features/characters/character-load-dry-run.ts'
+import { readStored } from '../features/characters/stored-character.ts'
+import { dryRunWorld } from '../features/worlds/world-load-dry-run.ts'
 import { isPersistent, type UntypedRules } from '../room/api/check-rules.ts'
 import { isPlayerKey, playerKey, worldKey } from '../store/row-key.ts'
 import type { Content } from '../store/store-api.ts'

@@ -12,12 +12,12 @@ import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
 import type { RankedMatch } from './ranked/ranked-match.ts'
 import { JournalRecorder, type Recording } from './recording/journal-recorder.ts'
 import type { RoomSaves } from './saves/room-saves.ts'
-import { SavedSeats } from './saves/saved-seats.ts'
 import type { Saves } from './saves/saves.ts'
 import { SpectatorFeature } from './spectators/spectator-feature.ts'
 import { SpectatorFeed } from './spectators/spectator-feed.ts'
 import type { SpectatorLimits } from './spectators/spectator-limits.ts'
 import { KillCams } from './watch/kill-cams.ts'
+import { SavedSeats } from './worlds/saved-seats.ts'
 
 interface FeatureOptions {
   /** Brings the code of saves and ranking, so that a server without a database does not load it. */

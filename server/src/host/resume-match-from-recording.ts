@@ -6,8 +6,8 @@ import {
   type Replica,
   runToCompletion,
 } from '@tickmesh/shared/internal'
-import { ArrivingCharacters } from '../features/saves/arriving-characters.ts'
-import type { Definition } from '../features/saves/character-data.ts'
+import { ArrivingCharacters } from '../features/characters/arriving-characters.ts'
+import type { Definition } from '../features/characters/character-data.ts'
 import { functionsOf } from '../room/api/check-rules.ts'
 import { ReplicaStateTables } from '../room/backup/replica-state-tables.ts'
 import { type NextVersion, upgradeReplica } from '../room/backup/upgrade-room.ts'

@@ -1,4 +1,4 @@
-/** `defineCharacter`. This file is small, because pages may import it. The server does the work, in features/saves. */
+/** `defineCharacter`. This file is small, because pages may import it. The server does the work, in features/characters. */
 import { checkOptions } from '#check-options'
 import { NetError } from '../errors/error.ts'
 

@@ -1,6 +1,6 @@
 /** Seeded bugs between saves and effects, one for each invariant of the feature `bank`. */
 import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
-import { OwnedEffects } from '../../../server/src/features/saves/owned-effects.ts'
+import { OwnedEffects } from '../../../server/src/features/deliveries/owned-effects.ts'
 import { EffectCalls } from '../../../server/src/room/effects/effect-calls.ts'
 import { SideEffectQueue } from '../../../server/src/room/effects/side-effect-queue.ts'
 import { Commit } from '../../../server/src/room/match/commit.ts'

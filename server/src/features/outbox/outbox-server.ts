@@ -3,7 +3,7 @@ import { handlesAnswer, renamedEffect } from '../../room/api/check-rules.ts'
 import type { EffectFunctions } from '../../room/api/side-effect-api.ts'
 import type { EffectDispatcher } from '../../room/effects/effect-dispatcher.ts'
 import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
-import type { SavingGame } from '../saves/saved-fields.ts'
+import type { SavingGame } from '../characters/saved-fields.ts'
 import type { OutboxServer } from './outbox.ts'
 
 interface Games {

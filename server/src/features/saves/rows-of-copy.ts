@@ -21,10 +21,10 @@ import {
 import { accountOf } from '../../store/account.ts'
 import { playerKey, worldKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
+import { removeInventory, savedValuesOf } from '../characters/saved-field-sync.ts'
+import { readStored, storedText } from '../characters/stored-character.ts'
+import { packWorld, withWayBack } from '../worlds/stored-world.ts'
 import { readFallback } from './fallback-save.ts'
-import { removeInventory, savedValuesOf } from './saved-field-sync.ts'
-import { readStored, storedText } from './stored-character.ts'
-import { packWorld, withWayBack } from './stored-world.ts'
 
 /** A copy's world at its last tick. `head` has the description of its game. */
 export interface CopiedWorld extends Pick<RoomReplica, 'head' | 'match'> {

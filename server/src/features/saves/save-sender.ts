@@ -10,10 +10,10 @@ import { isWorldKey } from '../../store/row-key.ts'
 import type { Answer, Content, Eviction, RowChange, Save, Store } from '../../store/store-api.ts'
 import { PIECE_LETTERS, piecesOf, rowOf } from '../../store/world-pieces.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
+import { SeatErasures } from '../worlds/seat-erasures.ts'
+import { lineOf, MAX_WHOLE_LETTERS, type PackedWorld, WHOLE } from '../worlds/stored-world.ts'
+import { WorldChain } from '../worlds/world-chain.ts'
 import type { SaveSessionHost } from './save-session-api.ts'
-import { SeatErasures } from './seat-erasures.ts'
-import { lineOf, MAX_WHOLE_LETTERS, type PackedWorld, WHOLE } from './stored-world.ts'
-import { WorldChain } from './world-chain.ts'
 
 /** Undefined: the save has to be sent again. */
 export type SaveOutcome = 'saved' | 'lost' | Eviction | undefined

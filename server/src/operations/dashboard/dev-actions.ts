@@ -1,7 +1,7 @@
 /** What an author does to a room under `tickmesh dev`: pause it, step it, change a field, add a bot, drop a link. */
 import { NetError, toPlain } from '@tickmesh/shared'
+import { misfitOf } from '../../features/characters/check-field-value.ts'
 import { DebugPause } from '../../features/console/debug-pause.ts'
-import { misfitOf } from '../../features/saves/check-field-value.ts'
 import type { Action, Actions, Args, RoomContext } from './admin-action.ts'
 import { playerOf, refuseUnlessSteady } from './operator-actions.ts'
 

@@ -3,7 +3,7 @@
  * tick, so one record has both its changes and the removal of the effect. A copy therefore has either both or neither,
  * and with neither it calls the effect's function again, under the same id.
  *
- * The effects of players with a character are kept by features/saves instead, and only their handlers run here.
+ * The effects of players with a character are kept by features/deliveries instead, and only their handlers run here.
  */
 import { NetError } from '@tickmesh/shared'
 import { copyPlain, cutText } from '@tickmesh/shared/internal'

@@ -6,8 +6,8 @@
  * - After the faults, each confirmed parcel is in its saved character, unless a backup was restored.
  */
 import { NetError } from '@tickmesh/shared'
-import { deliver } from '../../../../../server/src/features/saves/deliver.ts'
-import type { SavingGame } from '../../../../../server/src/features/saves/saved-fields.ts'
+import type { SavingGame } from '../../../../../server/src/features/characters/saved-fields.ts'
+import { deliver } from '../../../../../server/src/features/deliveries/deliver.ts'
 import { Database } from '../../../../../server/src/store/database.ts'
 import { purseIn } from '../../../../restart/coin-census.ts'
 import type { Purse } from '../../../../restart/coin-game.ts'

@@ -7,8 +7,8 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { characterEdits } from '../../../../../server/src/database/character-edits.ts'
-import type { CharacterChange } from '../../../../../server/src/features/saves/admin-character-edits.ts'
-import type { SavingGame } from '../../../../../server/src/features/saves/saved-fields.ts'
+import type { SavingGame } from '../../../../../server/src/features/characters/saved-fields.ts'
+import type { CharacterChange } from '../../../../../server/src/features/deliveries/admin-character-edits.ts'
 import { Database } from '../../../../../server/src/store/database.ts'
 import { purseIn } from '../../../../restart/coin-census.ts'
 import type { Purse } from '../../../../restart/coin-game.ts'

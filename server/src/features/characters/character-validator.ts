@@ -2,7 +2,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { Content } from '../../store/store-api.ts'
-import { type CharacterChange, differences, typosOf, withChanges } from './admin-character-edits.ts'
+import { type CharacterChange, differences, typosOf, withChanges } from '../deliveries/admin-character-edits.ts'
 import {
   type CharacterData,
   CharacterRefusal,

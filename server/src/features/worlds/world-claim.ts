@@ -2,9 +2,9 @@
  * Takes the row of a world for a running match that a deploy has made persistent. The match goes on meanwhile. It gets
  * only an empty row, so it never replaces a saved world.
  */
-import type { SaveRowLoader } from './save-row-loader.ts'
-import type { SaveSession } from './save-session.ts'
-import { WORLD_ROW } from './save-session-api.ts'
+import type { SaveRowLoader } from '../saves/save-row-loader.ts'
+import type { SaveSession } from '../saves/save-session.ts'
+import { WORLD_ROW } from '../saves/save-session-api.ts'
 
 interface ClaimedRow {
   readonly key: string

@@ -18,10 +18,10 @@ import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
 import type { CharacterEffect } from '../../room/state/owned-effects-state.ts'
 import { ANY_GAME } from '../../store/delivery-api.ts'
 import type { Store } from '../../store/store-api.ts'
-import type { LoadedCharacter } from './loaded-character.ts'
+import type { LoadedCharacter } from '../characters/loaded-character.ts'
+import type { RoomCharacters } from '../characters/room-characters.ts'
+import type { SaveSession } from '../saves/save-session.ts'
 import type { OwnedEffects } from './owned-effects.ts'
-import type { RoomCharacters } from './room-characters.ts'
-import type { SaveSession } from './save-session.ts'
 
 export interface CharacterAnswersParts {
   readonly match: Match

@@ -7,8 +7,8 @@ import { isStorableName } from '../../store/account.ts'
 import type { Requests } from '../../store/database.ts'
 import { MAX_PENDING_DELIVERIES, type NewDelivery } from '../../store/delivery-api.ts'
 import { playerKey } from '../../store/row-key.ts'
-import { nameOf } from './character-data.ts'
-import type { SavingGame } from './saved-fields.ts'
+import { nameOf } from '../characters/character-data.ts'
+import type { SavingGame } from '../characters/saved-fields.ts'
 
 export interface DeliverOptions {
   /**

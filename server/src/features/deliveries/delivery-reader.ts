@@ -5,8 +5,8 @@
 import type { Log } from '../../log/log-line.ts'
 import { EDIT, type OwnedDelivery, type WaitingDeliveries } from '../../store/delivery-api.ts'
 import type { Store } from '../../store/store-api.ts'
+import type { SaveSession } from '../saves/save-session.ts'
 import type { OwnedEffects } from './owned-effects.ts'
-import type { SaveSession } from './save-session.ts'
 
 export interface DeliveryReaderParts {
   readonly run: SaveSession

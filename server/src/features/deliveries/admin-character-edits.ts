@@ -1,7 +1,7 @@
 /** An operator's changes to a character's data. Each says what it expects or what it adds, so none undoes what a player has gained. */
 import { NetError } from '@tickmesh/shared'
 import { equalPlain, isRecord } from '@tickmesh/shared/internal'
-import type { Values } from './character-data.ts'
+import type { Values } from '../characters/character-data.ts'
 
 /**
  * One change of a character: `{ path: 'gold', add: 100 }`, `{ path: 'bag', remove: { item: 'sword' } }`, or

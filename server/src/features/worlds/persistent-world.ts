@@ -25,11 +25,11 @@ import type { ReplicatedStateRegistry } from '../../room/state/replicated-state-
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
 import type { Content } from '../../store/store-api.ts'
 import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
+import { removeInventory } from '../characters/saved-field-sync.ts'
+import type { SavedField } from '../characters/saved-fields.ts'
+import { WORLD_SAVE_AFTER_MS } from '../saves/save-session.ts'
+import { type SaveSessionWorld, WORLD_ROW } from '../saves/save-session-api.ts'
 import { savedSeatsIn } from './erased-seats.ts'
-import { WORLD_SAVE_AFTER_MS } from './save-session.ts'
-import { type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
-import { removeInventory } from './saved-field-sync.ts'
-import type { SavedField } from './saved-fields.ts'
 import { bytesOfWorld, type PackedWorld, packForSave, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {

@@ -7,8 +7,8 @@ import { cutText, isRecord, parseJson } from '@tickmesh/shared/internal'
 import { utf8Length } from '../../room/drafts/frozen-versions.ts'
 import { APPLIED } from '../../store/delivery-api.ts'
 import type { FailedAnswer } from '../../store/outbox-api.ts'
+import { MAX_BYTES } from '../characters/saved-fields.ts'
 import { type CharacterChange, pathOf } from './admin-character-edits.ts'
-import { MAX_BYTES } from './saved-fields.ts'
 
 export interface PendingEdit {
   /** The id of the operator's request. */

@@ -15,6 +15,9 @@ import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
 import { ANY_GAME, DELIVERIES_AT_JOIN } from '../../store/delivery-api.ts'
 import { hasScores } from '../../store/leaderboard-cache.ts'
+import type { DeliveryReader } from '../deliveries/delivery-reader.ts'
+import type { OwnedEffects } from '../deliveries/owned-effects.ts'
+import type { SaveRowLoader } from '../saves/save-row-loader.ts'
 import { CharacterCopies } from './character-copies.ts'
 import {
   type CharacterData,
@@ -27,10 +30,7 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
-import type { DeliveryReader } from './delivery-reader.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
-import type { OwnedEffects } from './owned-effects.ts'
-import type { SaveRowLoader } from './save-row-loader.ts'
 import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
 
