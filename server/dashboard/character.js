@@ -10,7 +10,7 @@ import { defaultOf, fieldLike, itemOf, resetInputs, valueInput } from './value-i
 /**
  * @typedef {{ path: string[], from?: unknown, to?: unknown, add?: unknown, remove?: unknown }} Change
  * @typedef {{ serial: number, atMs: number, cause: string, differences: Change[], edit?: { by: string, changes: string } }} Save
- * @typedef {{ differences: Change[], isRepeated: boolean, isPending?: true }} Result
+ * @typedef {{ differences: Change[], isRepeated: boolean }} Result
  * @typedef {{ account: string, character: string }} Whose
  * @typedef {import('./value-input.js').Field} Field
  * @typedef {{ data: unknown, problem?: string, saves: Save[], fields?: Field['parts'] }} History
@@ -154,8 +154,7 @@ async function confirmed(action, args, question, yes) {
     return false
   // A repeated request learns whether the first is applied, pending or refused.
   result = await act(action, args)
-  if (result?.isPending) report("Stored. It waits for the player's room, at most until the player leaves.", 'good')
-  else if (result !== undefined)
+  if (result !== undefined)
     report(result.isRepeated ? 'This change was already applied.' : html`Saved. ${list(result.differences)}`, 'good')
   return result !== undefined
 }

@@ -122,66 +122,12 @@ describe('a change of a character', () => {
     ])
   })
 
-  it('waits for a copy by hand to be written back, and its player plays on', async () => {
-    const { join, change, saved, lab, record } = operatorLab(byHand())
-    const ann = await join('ann')
-    ann.knight().gold = 15
-    expect(await change(GIFT, { id: 'a' })).toMatchObject({ isPending: true, isRepeated: false })
-    expect(await change(GIFT, { id: 'a' })).toMatchObject({ isPending: true, isRepeated: true })
-    expect([ann.closed, record.map(({ detail }) => detail)]).toEqual([[], ['pending, id a: gold']])
-    void ann.page.leave()
-    await lab.run(500)
-    expect([saved().gold, await change(GIFT, { id: 'a' })]).toEqual([115, { differences: [], isRepeated: true }])
-  })
-
-  it.each([
-    ['of', (player: never) => character.of(player).gold],
-    ['change', (player: never) => character.change(player, ({ gold }) => gold)],
-  ])('waits once the rules have called `%s`, wherever they keep the value', async (_name, read) => {
-    let gold = 0
-    const onLeave = (_room: unknown, player: object) =>
-      character.change(player as never, (data) => void Object.assign(data, { gold }))
-    const { join, change, saved, lab } = operatorLab({ character, onLeave })
-    const ann = await join('ann')
-    for (const _edit of [1, 2]) expect(await change(GIFT)).not.toHaveProperty('isPending')
-    gold = read(ann.player as never)
-    expect(await change(GIFT)).toMatchObject({ isPending: true })
-    void ann.page.leave()
-    await lab.run(500)
-    expect(saved().gold).toBe(310)
-  })
-
-  it('applies to saved fields at once, although the rules have read the character', async () => {
-    const { join, change } = operatorLab()
+  it('applies at once, although the rules have read the character', async () => {
+    const { join, change, saved } = operatorLab()
     const ann = await join('ann')
     character.of(ann.player as never)
-    expect([(await change(GIFT)).isPending, ann.knight().gold]).toEqual([undefined, 110])
-  })
-
-  it('comes before the next `onJoin`, if a crash has lost the room with the copy', async () => {
-    const { join, change, database } = operatorLab(byHand())
-    await join('ann')
-    await change(GIFT)
-    expect((await knightsLab(byHand(), database).join('ann')).knight().gold).toBe(110)
-  })
-
-  it('applies at once if the rules declare that they write no copy back', async () => {
-    const { join, change, saved } = operatorLab({ ...byHand(), onLeave() {}, readOnlyCopies: true })
-    await join('ann')
-    expect([(await change(GIFT)).isPending, saved().gold]).toEqual([undefined, 110])
-  })
-
-  it('is parked with its cause if it no longer fits when its turn comes, and then frees its id', async () => {
-    const { join, change, saved, lab, events } = operatorLab(byHand())
-    const ann = await join('ann')
-    await change([{ path: 'gold', from: 10, to: 0 }], { id: 'a' })
-    ann.knight().gold = 15
-    void ann.page.leave()
-    await lab.run(500)
-    expect([saved().gold, events()]).toEqual([15, expect.arrayContaining(['edit-refused'])])
-    await expect(change(GIFT, { id: 'a' })).rejects.toThrow('gold is 15 now')
-    await change(GIFT, { id: 'a' })
-    expect(saved().gold).toBe(115)
+    await change([...GIFT, { path: 'bag', add: SWORD }, { path: 'home.x', add: 1 }])
+    expect([ann.closed, ann.knight().gold, saved().home.x]).toEqual([[], 110, NEW.home.x + 1])
   })
 
   it('does not count again if 0.8.0 has parked it after it was applied, and an operator retries it', async () => {
@@ -202,16 +148,6 @@ describe('a change of a character', () => {
     })
     await lab.run(3_000)
     expect([retried, saved().gold]).toEqual([{ ok: true, result: [expect.any(String)] }, 110])
-  })
-
-  it('is refused if a migration comes between the request and its turn', async () => {
-    const { join, change, database } = operatorLab(byHand())
-    await join('ann')
-    await change(GIFT, { id: 'a' })
-    const migrations = [({ gold, ...rest }: typeof NEW) => ({ ...rest, gold: gold / 10 })]
-    const next = operatorLab(byHand(defineCharacter({ initial: NEW, migrations })), database)
-    expect((await next.join('ann')).knight().gold).toBe(1)
-    await expect(next.change(GIFT, { id: 'a' })).rejects.toThrow('for version 0')
   })
 
   it('remembers its id after more edits than the history keeps, and so does going back', async () => {

@@ -16,7 +16,7 @@ export interface AwaitedEdit {
   readonly owner: string
 }
 
-/** A living room is renewed each second, and then applies an edit at once, unless it must wait for its player to leave. */
+/** A living room is renewed each second, and then applies an edit at once. */
 const ROOM_MS = 3_000
 const POLL_MS = 100
 const EDITS_PER_SAVE = 32

@@ -58,11 +58,6 @@ export interface EditResult {
   readonly differences: readonly CharacterChange[]
   /** True if an earlier request with this id has counted, so this request has changed nothing. */
   readonly isRepeated: boolean
-  /**
-   * Set if the change is stored, but waits for a room: usually until its player leaves, see `readOnlyCopies` of the
-   * rules. `differences` are then those to the last save. Repeat the request with its id to learn the outcome.
-   */
-  readonly isPending?: true
 }
 
 export interface CharacterEdits {
@@ -218,15 +213,15 @@ async function change(
   }
   const { state, outcome } = await awaitEdit(database, timer, kind, row).catch(unconfirmed)
   // Another request with this id has got the refusal.
-  if (state === 'unknown' && !isInHistory) return unconfirmed()
+  if (state === 'pending' || (state === 'unknown' && !isInHistory)) return unconfirmed()
   const { differences: applied = expected, refusal = DROPPED } = outcomeOf(outcome)
   // If this is lost, the next request with the id, or the sweep, deletes the outcome.
   if (state === 'refused' || outcome !== null)
     await database.request('forgetEdit', { id: row.id, outcome }).catch(() => {})
   if (state === 'refused') throw new NetError(refusal.code, refusal.text)
   parts.onScores?.()
-  if (!isRepeated) await note(state === 'pending' ? 'pending, ' : '', applied)
-  return { differences: isRepeated ? [] : applied, isRepeated, ...(state === 'pending' && { isPending: true }) }
+  if (!isRepeated) await note('', applied)
+  return { differences: isRepeated ? [] : applied, isRepeated }
 }
 
 /** Takes the character from its room. One save has the edit, its id in the history, and its receipt. */

@@ -2,7 +2,7 @@
  * Stores the databases of the game `quarry` as a crash leaves them, a backup of its PostgreSQL, and an outbox file.
  *
  * - The world is in pieces, with the dig at 399,000 as a patch.
- * - Ann plays, and has 3 gold from the delivery `order-1`. The edit `ticket-1`, of 100 gold, waits until she leaves.
+ * - Ann plays, and has 3 gold from the delivery `order-1`. She has got the edit `ticket-1`, of 100 gold. In 0.9.0's files, it is pending.
  * - Bob is away, and has 20 gold from the edit `ticket-2`. The delivery `order-2`, of 500 gold, waits for him.
  * - Cy's payout waits for the backend.
  */
@@ -30,8 +30,8 @@ async function play(database: string): Promise<void> {
     await server.rooms.get('pit')?.save()
   }
   assert.equal((await ann.request('look', {})).gold, 3)
-  assert((await accounts.change('ann', [{ path: 'gold', add: 100 }], { id: 'ticket-1' })).isPending)
-  assert(!(await accounts.change('bob', [{ path: 'gold', add: 20 }], { id: 'ticket-2' })).isPending)
+  await accounts.change('ann', [{ path: 'gold', add: 100 }], { id: 'ticket-1' })
+  await accounts.change('bob', [{ path: 'gold', add: 20 }], { id: 'ticket-2' })
   await accounts.deliver('bob', 'gold', 500, { id: 'order-2' })
   // The office closes without players, and its effect moves into the outbox.
   server.rooms.get('office')?.close()

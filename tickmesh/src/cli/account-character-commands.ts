@@ -82,13 +82,11 @@ async function edit(
   { character, id = randomUUID(), force, strict }: Task['flags'],
   run: (options: EditOptions) => Promise<EditResult>,
 ) {
-  const { differences, isRepeated, isPending } = await run({ character, id, force, strict }).catch((error: unknown) => {
+  const { differences, isRepeated } = await run({ character, id, force, strict }).catch((error: unknown) => {
     if (error instanceof NetError && error.code === 'NOT_READY')
       console.error(`To try again, add --id ${id}. The change then counts only once.`)
     throw error
   })
-  if (isPending === true)
-    return `The change "${id}" is stored, and waits for the player's room, at most until the player leaves. Repeat it with --id ${id} to see its outcome.`
   return isRepeated ? `The change "${id}" has counted already.` : ['Saved.', ...differences.map(lineOf)].join('\n')
 }
 

@@ -8,7 +8,7 @@ import { utf8Length } from '../../room/drafts/frozen-versions.ts'
 import { APPLIED } from '../../store/delivery-api.ts'
 import type { FailedAnswer } from '../../store/outbox-api.ts'
 import { MAX_BYTES } from '../characters/saved-fields.ts'
-import { type CharacterChange, pathOf } from './admin-character-edits.ts'
+import type { CharacterChange } from './admin-character-edits.ts'
 
 export interface PendingEdit {
   /** The id of the operator's request. */
@@ -43,11 +43,6 @@ export function packEdit(id: string, version: number, changes: readonly Characte
 export function unpackEdit(data: unknown): PendingEdit {
   const { id = '', version = 0, changes = '[]' } = isRecord(data) ? data : {}
   return { id: String(id), version: Number(version), changes: String(changes) }
-}
-
-/** The character's top-level properties that the edit changes. */
-export function propertiesOf({ changes }: PendingEdit): string[] {
-  return (parseJson(changes) as readonly CharacterChange[]).map((change) => pathOf(change)[0] ?? '')
 }
 
 /** The changes of an edit that is due for a character of this version. Throws BAD_STATE if a migration has come between. */

@@ -1,10 +1,4 @@
-/**
- * Applies operators' edits to the characters of a room, while their players play on.
- *
- * Once the rules have got a character by `of` or `change`, they can write its old values back over an edit. So the edit waits
- * until `onLeave` has run, or else applies before the next `onJoin`. Two declarations spare it that: `savedFields`, if it
- * changes nothing else, and `readOnlyCopies`.
- */
+/** Applies operators' edits to the characters of a room, while their players play on. */
 import type { Log } from '../../log/log-line.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
@@ -17,11 +11,11 @@ import type { SavedField } from '../characters/saved-fields.ts'
 import type { SaveSession } from '../saves/save-session.ts'
 import { differences, withChanges } from './admin-character-edits.ts'
 import type { OwnedEffects } from './owned-effects.ts'
-import { changesOf, type PendingEdit, propertiesOf, settleEdit, unpackEdit } from './pending-edit.ts'
+import { changesOf, settleEdit, unpackEdit } from './pending-edit.ts'
 
 export interface RoomEditsParts {
   readonly characters: RoomCharacters
-  readonly hooks: Pick<HookRunner, 'transact' | 'rules'>
+  readonly hooks: Pick<HookRunner, 'transact'>
   readonly handle: { wake(): void }
   readonly owned: OwnedEffects
   readonly run: SaveSession
@@ -61,7 +55,7 @@ export class RoomEdits implements RoomFeature {
     this.#isDue = false
     for (const effect of owned.all.filter(isPendingEdit)) {
       const slot = characters.holderOf(effect.owner)
-      if (slot?.player.seated !== true || this.#mayBeOverwritten(slot, unpackEdit(effect.data))) continue
+      if (slot?.player.seated !== true) continue
       characters.belongings?.refresh(slot.player.seat)
       this.#settle(slot, effect, ({ value }) => {
         const replace = (draft: Record<string, unknown>): void => {
@@ -78,14 +72,6 @@ export class RoomEdits implements RoomFeature {
   applyOutsidePlay(slot: LoadedCharacter): void {
     for (const effect of this.#parts.owned.of(slot.key ?? ''))
       if (isPendingEdit(effect)) this.#settle(slot, effect, (data) => void slot.set(data))
-  }
-
-  #mayBeOverwritten({ player }: LoadedCharacter, edit: PendingEdit): boolean {
-    const { hooks, characters } = this.#parts
-    const { savedFields = {}, readOnlyCopies } = hooks.rules
-    if (readOnlyCopies === true || !characters.copies.isUsed(player.seat)) return false
-    const saved = Object.values(savedFields).flat()
-    return propertiesOf(edit).some((name) => !saved.includes(name))
   }
 
   #settle(slot: LoadedCharacter, effect: CharacterEffect, write: (data: CharacterData) => void): void {

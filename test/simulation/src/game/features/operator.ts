@@ -26,7 +26,7 @@ export const operator: MakeFeature = (stage) => {
   const { database, time, machines } = stage
   if (database === undefined || !stage.has('saves')) return {}
   const random = stage.fork()
-  const counts = { editsSaved: 0, editsRepeated: 0, editsRefused: 0, editsPending: 0 }
+  const counts = { editsSaved: 0, editsRepeated: 0, editsRefused: 0 }
   const confirmed: { readonly account: string; readonly id: string }[] = []
   let requests = 0
 
@@ -52,8 +52,7 @@ export const operator: MakeFeature = (stage) => {
   function send(account: string, change: CharacterChange, id: string): void {
     anyShard()
       ?.change(account, [change], { id, force: true })
-      .then(({ isRepeated, isPending }) => {
-        if (isPending === true) return void counts.editsPending++
+      .then(({ isRepeated }) => {
         counts[isRepeated ? 'editsRepeated' : 'editsSaved']++
         if (change.path === 'gifts') confirmed.push({ account, id })
       }, refused)
@@ -76,11 +75,7 @@ export const operator: MakeFeature = (stage) => {
   }
   later(EDIT_MS, () => look(database.census.accounts))
 
-  // Without this, most edits wait until their player leaves.
-  const readOnlyCopies = random.next() < 0.5
-
   return {
-    rules: () => ({ readOnlyCopies }),
     finish() {
       if (database.counts.restores > 0) return
       const giftsOf = (account: string) => (purseIn(database.rows, account) as Gifted).gifts ?? []
