@@ -22,7 +22,7 @@ const SHARED: Readonly<Record<string, RegExp>> = {
   joinOver: /^localServer\.join$/,
   spectateOver: /^localServer\.spectate$/,
   'accounts.history': /^characterEdits\.history$/,
-  'accounts.change': /^characterEdits\.change$/,
+  'accounts.change': /^(characterEdits|testMatch)\.change$/,
   'accounts.deliver': /^testMatch\.deliver$/,
   'accounts.goBack': /^characterEdits\.goBack$/,
   lobby: /^useLobby$/,

@@ -75,6 +75,21 @@ describe('a delivery', () => {
   })
 })
 
+it('`testMatch` edits a character as a server does, online and offline', async () => {
+  const match = testMatch(game, rules)
+  const { own } = await joined(match)
+  await match.deliver('ann', 'coins', { amount: 1 }, { id: 'one' })
+  await match.run(100)
+  const gift = [{ path: 'coins', add: 5 }]
+  expect((await match.change('ann', gift, { id: 'a' })).differences).toEqual([{ path: ['coins'], from: 1, to: 6 }])
+  expect(own().coins).toBe(6)
+  await expect(match.change('ann', [{ path: 'coins', from: 1, to: 2 }])).rejects.toThrow('coins is 6 now')
+  await match.stop()
+  const next = testMatch(game, rules, { database: match.database })
+  for (const id of ['a', 'b']) await next.change('ann', gift, { id })
+  expect((await joined(next)).own().coins).toBe(11)
+})
+
 it('a delivery waits through a game without its handler, and one whose handler throws holds up no other', async () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
   const first = testMatch(game, rules)

@@ -1,7 +1,7 @@
 /** `@tickmesh/server/database`: what the commands of `tickmesh` need of the database. Games cannot rely on it. */
 
 export { checkedPath, whyNoPath } from '../env/validate-path.ts'
-export { changeText } from '../features/deliveries/admin-character-edits.ts'
+export { type CharacterChange, changeText } from '../features/deliveries/admin-character-edits.ts'
 export { AuditLog } from '../store/audit-log.ts'
 export { Database } from '../store/database.ts'
 export type { EarlierState } from '../store/store-api.ts'
@@ -9,7 +9,7 @@ export { type Accounts, accountsFor } from './accounts.ts'
 export { operatorRequests } from './admin-requests.ts'
 export { backUp } from './back-up.ts'
 export { banTarget } from './ban-target.ts'
-export type { EditOptions, EditResult } from './character-edits.ts'
+export { characterEdits, type EditOptions, type EditResult } from './character-edits.ts'
 export { databaseName, readDatabase, serverDatabaseLocation, unusedOffer } from './database-location.ts'
 export { DEFAULT_DATABASE } from './default-database.ts'
 export { forgetShard } from './forget-shard.ts'

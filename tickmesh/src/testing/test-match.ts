@@ -1,6 +1,7 @@
 /** `testMatch`: a server and its players in one process, in virtual time, for an author's tests. */
 
 import type { Room, Rules, ServeOptions } from '@tickmesh/server'
+import type { CharacterChange, EditOptions, EditResult } from '@tickmesh/server/database'
 import { roomsOf } from '@tickmesh/server/host'
 import { type DeliverOptions, type DeliverResult, deliver, MemoryStore } from '@tickmesh/server/memory-saves'
 import { type EntityName, type Game, type InputSample, type Seat, SeededRandom, type Shape } from '@tickmesh/shared'
@@ -230,13 +231,39 @@ export class TestMatch<S extends Shape> implements Play {
    */
   async deliver<Data>(account: string, name: string, data: Data, options: DeliverOptions): Promise<DeliverResult> {
     checkOptions('accounts.deliver', options ?? {})
+    return deliver(this.#accountParts(), { ...options, account, name, data })
+  }
+
+  /**
+   * As `server.accounts.change`. Runs the match until the edit is saved, or refused.
+   *
+   *     await match.change('ann', [{ path: 'gold', add: 100 }])
+   */
+  async change(account: string, changes: readonly CharacterChange[], options?: EditOptions): Promise<EditResult> {
+    const { games, ...parts } = this.#accountParts()
+    const { scheduler } = this.#lab
+    const { characterEdits } = await import('@tickmesh/server/database')
+    const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
+    const edits = characterEdits({ ...parts, timer, games: () => games, record: { async add() {} } }, 'test')
+    const result = edits.change(account, changes, options)
+    await this.#runUntilSettled(result)
+    return result
+  }
+
+  #accountParts() {
     const { saves } = this.#lab
-    if (saves === undefined) throw new Error('a delivery waits with a character. Give the rules a `character`.')
+    if (saves === undefined) throw new Error('deliveries and edits go to a character. Give the rules a `character`.')
     const { database, games } = saves
-    return deliver(
-      { database, games, onDelivery: (key) => saves.notify(key, 'delivery') },
-      { ...options, account, name, data },
-    )
+    return { database, games, onDelivery: (key: string) => saves.notify(key, 'delivery') }
+  }
+
+  #runUntilSettled(work: Promise<unknown>): Promise<void> {
+    let isSettled = false
+    const settle = (): void => {
+      isSettled = true
+    }
+    work.then(settle, settle)
+    return this.runUntil(() => isSettled, UNTIL_LIMIT_MS)
   }
 
   /** What the game has saved. Pass it to the next `testMatch`: after `stop` that is a restart, and without it a crash. */
@@ -246,12 +273,8 @@ export class TestMatch<S extends Shape> implements Play {
 
   /** Stops the server, as an operator would: players leave, and rooms end and save. */
   async stop(): Promise<void> {
-    let isOver = false
     this.#lab.host.close()
-    void this.#lab.host.finished().then(() => {
-      isOver = true
-    })
-    await this.runUntil(() => isOver, UNTIL_LIMIT_MS)
+    await this.#runUntilSettled(this.#lab.host.finished())
   }
 
   /** Ends the match, and returns the bytes of its recording, as `testUpgrade` and `openJournal` read them. */
