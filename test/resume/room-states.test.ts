@@ -6,7 +6,6 @@ import { describe, expect, it } from 'vitest'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
-import type { StateNote } from '../../server/src/room/state/replicated-state-api.ts'
 import { purse, ResumeRig, WAYS, yardGame } from './resume-rig.ts'
 
 /** Gives the room the state, and returns the check for afterwards. `isKept`: the state must have gone on. */
@@ -27,6 +26,7 @@ const {
   // No room has these any more.
   JOIN_EFFECTS: _joinEffects,
   JOIN_STAKES: _joinStakes,
+  CHARACTER_COPIES: _copies,
   ...ADOPTED_STATES
 } = ROOM_STATES
 
@@ -189,14 +189,6 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     player.watch(undefined)
     return (isKept) =>
       expect([1, 2].map((seat) => yard.room.players.get(seat)?.watching)).toEqual([isKept ? 2 : undefined, undefined])
-  },
-  async CHARACTER_COPIES(yard) {
-    yard.room.spawn('box', { owner: 1, size: purse.of(yard.room.players.get(1)).gold })
-    return (isKept) => {
-      const notes: StateNote[] = []
-      yard.core.saves?.characters?.copies.note(notes, 'all')
-      expect(notes).toEqual([['copied', 1, isKept, isKept]])
-    }
   },
 }
 

@@ -50,12 +50,7 @@ it.each([
   ['a planned move', false, town],
   ['an upgrade', true, townGame({ build: 'two', mostWorth: 99 })],
 ])('%s carries unsaved changes, and migrates the characters (lasting: %s)', LONG, async (_, lasting, game) => {
-  // The coin was made of a character's gold, and the migration leaves its worth right.
-  const { yard, watch, expectGoesOn } = await dropped(
-    lasting,
-    { character: newer, upgrade: { keepCopies: true } },
-    game,
-  )
+  const { yard, watch, expectGoesOn } = await dropped(lasting, { character: newer }, game)
   yard.move()
   // After an upgrade, the room waits for its clients to reload.
   yard.rig.run(game === town ? 500 : 10_500)

@@ -1,9 +1,8 @@
-import { defineCharacter, defineGame, flags, int, toPlain } from 'tickmesh'
-import { expect, it, onTestFinished, vi } from 'vitest'
-import { CharacterCopies } from '../../server/src/features/characters/character-copies.ts'
+import { defineCharacter, int, toPlain } from 'tickmesh'
+import { expect, it } from 'vitest'
 import { ResumeRig } from '../resume/resume-rig.ts'
 import { ALL, knights, NARROWED, NEW, RICH, store, stored } from './knights.ts'
-import { byHand, character, declared, type Knight, type KnightRoom, type KnightRules } from './knights-lab.ts'
+import { byHand, character, declared, type KnightRoom, type KnightRules } from './knights-lab.ts'
 
 const tenth = defineCharacter({ initial: NEW, migrations: [(old: typeof NEW) => ({ ...old, gold: old.gold / 10 })] })
 
@@ -82,15 +81,6 @@ const inHp: KnightRules = {
   onJoin: (room, { seat }) => room.spawn('knight', { owner: seat, gold: 10, hp: 50 }),
 }
 const fame = defineCharacter({ initial: NEW, migrations: [(old: object) => ({ ...old, fame: 5 })] })
-const squires = defineGame({
-  id: 'knights',
-  build: 'two',
-  tickRate: 20,
-  maxPlayers: 4,
-  input: {},
-  entities: { squire: { fields: { gold: int(0, 999) } } },
-})
-const withGems = defineCharacter({ initial: { ...NEW, gems: 5 } })
 
 it('a match stays, and loses nothing, if a saved field cannot hold its value', { tags: ['long'] }, async () => {
   const { yard, hasMoved, saved } = await release(
@@ -103,113 +93,48 @@ it('a match stays, and loses nothing, if a saved field cannot hold its value', {
   expect(yard.log).toContain('knight.bag cannot hold "gem"')
 })
 
-const KEEP = { upgrade: { keepCopies: true } }
 const LONG = { tags: ['long'] }
 
-it.each([
-  ['migrates the character', byHand(tenth), knights()],
-  ['migrates the character', byHand(tenth), knights({}, 'two')],
-  ["replaces the field gold by the character's value", declared, knights()],
-  ['removes knight.home.y', byHand(), knights(NARROWED['an unknown part'], 'two')],
-  ['removes knight.marks.cursed', byHand(), knights({ marks: flags('brave') }, 'two')],
-  ['removes knight.gold', { character }, squires],
-  ['adds knight.gems', byHand(withGems), knights({ gems: int(0, 9) }, 'two')],
-  ['which int(0, 999) cannot hold', byHand(), knights(NARROWED['a smaller range'], 'two')],
-])('a match with copies by hand stays, and loses nothing: %s (%#)', LONG, async (cause, next, game) => {
-  const { yard, knight, hasMoved, saved } = await release(byHand(), next, game as ReturnType<typeof knights>)
+it('a match stays, and loses nothing, if a copy in an unsaved field does not fit', LONG, async () => {
+  const { yard, knight, hasMoved, saved } = await release(
+    byHand(),
+    byHand(),
+    knights(NARROWED['a smaller range'], 'two'),
+  )
   knight().gold += 30
   yard.move()
   expect([hasMoved(), saved()]).toEqual([false, { ...RICH, gold: 1_030 }])
-  expect(yard.log).toContain(cause)
+  expect(yard.log).toContain('which int(0, 999) cannot hold')
 })
 
-it('a match with copies by hand moves to a version that only widens a field', async () => {
-  const { yard, knight, hasMoved, saved } = await release(byHand(), byHand(), knights({ gold: int(0, 9_999) }, 'two'))
-  knight().gold += 30
-  yard.move()
-  expect([hasMoved(), saved()]).toEqual([true, { ...RICH, gold: 1_030 }])
-})
-
-it('with keepCopies, an upgrade function converts a copy by hand', async () => {
+it('an upgrade function converts a copy in an unsaved field', async () => {
   const knight = (old: Readonly<Record<string, unknown>>, next: { gold: number }) => {
     next.gold = Number(old.gold) / 10
   }
-  const next = { ...byHand(tenth), upgrade: { keepCopies: true, entities: { knight } } }
-  const match = await release(byHand(), next, knights({}, 'two'))
+  const match = await release(byHand(), { ...byHand(tenth), upgrade: { entities: { knight } } }, knights({}, 'two'))
   match.knight().gold += 30
   match.yard.move()
   expect([match.hasMoved(), match.saved()]).toEqual([true, { ...RICH, gold: 103 }])
 })
 
-it('with keepCopies, a game that has copied by hand declares its fields and migrates at once', LONG, async () => {
-  const { yard, hasMoved, saved } = await release(byHand(), { ...declared, ...KEEP, character: tenth })
+it('a game that has copied by hand declares its fields and migrates in one deploy', LONG, async () => {
+  const { yard, hasMoved, saved } = await release(byHand(), { ...declared, character: tenth })
   yard.move()
   expect([hasMoved(), saved()]).toEqual([true, { ...RICH, gold: 100 }])
 })
 
-type Use = (room: KnightRoom, player: Parameters<typeof character.of>[0], knight: Knight) => unknown
-
-it.each<[string, boolean, Use]>([
-  ['only reads the character', true, (_, player) => character.of(player)],
-  ['only writes a field', true, (_, _player, knight) => (knight.hp = 5)],
-  ['writes a saved field', true, (_, player, knight) => character.change(player, () => knight.gold++)],
-  ['copies, and fails', true, (_, player, knight) => (knight.hp = character.of(player).gold)],
-  ['copies into a field', false, (_, player, knight) => (knight.hp = character.of(player).home.x)],
-  ['copies into an unowned entity', false, (room, player) => room.spawn('knight', { hp: character.of(player).home.x })],
-  [
-    "copies into a timer's data",
-    false,
-    (room, player) => Object(room).schedule('later', 9_000, character.of(player).gold),
-  ],
-  ['copies an equal value', false, (_, player, knight) => (knight.hp = 0 * character.of(player).gold)],
-  ['copies within change', false, (_, player, knight) => character.change(player, ({ home }) => (knight.hp = home.x))],
-  [
-    'copies into an entity that it then gives to the player',
-    false,
-    (room, player) => (room.spawn('knight', { hp: character.of(player).home.x }).owner = Object(player).seat),
-  ],
-  ['copies into its attributes', false, (_, player) => Object(player).setAttributes(character.of(player).home)],
-  [
-    "copies into the room's attributes",
-    false,
-    (room, player) => Object.assign(room.attributes, character.of(player).home),
-  ],
-  [
-    'copies after an await',
-    false,
-    async (_, player, knight) => {
-      const { home } = character.of(player)
-      await undefined
-      knight.hp = home.x
-    },
-  ],
-])('after a call that %s, a migration moves the match: %s', LONG, async (_, moves, use) => {
-  let isDue = false
-  const onTick: KnightRules['onTick'] = (room) => {
-    const [player] = room.players.values()
-    if (!isDue || player === undefined) return
-    isDue = false
-    return use(room, player, room.world.knight.at(0))
-  }
-  const timed = { ...declared, timers: { later() {} } }
-  const { yard, hasMoved } = await release({ ...timed, rests: false, onTick }, { ...timed, character: tenth })
-  isDue = true
-  yard.rig.run(100)
-  await new Promise(setImmediate)
-  yard.move()
-  expect([isDue, hasMoved()]).toEqual([false, moves])
-})
-
-it.each([
-  ['no saved fields', inHp, false],
-  ['saved fields', declared, true],
-])('without a record of copies, a migration moves a match with %s: %#', LONG, async (_, rules, moves) => {
-  const note = vi.spyOn(CharacterCopies.prototype, 'note').mockImplementation(() => {})
-  onTestFinished(() => note.mockRestore())
-  const { yard, hasMoved } = await release(rules, { ...rules, character: tenth })
-  yard.move()
-  expect(hasMoved()).toBe(moves)
-})
+it.each(['move', 'kill', 'restart'] as const)(
+  'a match whose `onJoin` reads the character and spawns an entity survives a %s with a migration',
+  async (way) => {
+    const onJoin: KnightRules['onJoin'] = (room, player) =>
+      room.spawn('knight', { owner: player.seat, hp: character.of(player).gold / 20 })
+    const { yard, knight, saved } = await release({ character, onJoin }, { character: tenth })
+    knight().hp++
+    yard.rig.run(200)
+    yard[way]()
+    expect([knight().hp, saved()]).toEqual([51, { ...RICH, gold: 100 }])
+  },
+)
 
 it.each([
   ['move', 'one'],

@@ -31,7 +31,7 @@ const STEP_MS = 10
 const MICROTASKS = 40
 const TICKS = { join: 6, afterCalls: 16, end: 8 }
 /** These tables have a row for each player, in no order. */
-const UNORDERED = ['TEAMS', 'WATCHES', 'SAVED_ROWS', 'NEWER_FIELDS', 'CHARACTER_COPIES']
+const UNORDERED = ['TEAMS', 'WATCHES', 'SAVED_ROWS', 'NEWER_FIELDS']
 /** The room's beginning and end cause these. */
 const BY_THEMSELVES: readonly Kind[] = ['onRankedStart', 'onRestore', 'onDispose', 'onUnload']
 

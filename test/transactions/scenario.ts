@@ -48,7 +48,7 @@ export const kindOf = (kind: Kind): KindOfCall => KINDS[kind]
 
 /** The members of `Rules` that get no room to change. */
 export const OTHER_RULES =
-  'character effects groupsTicks homeRegion interest keepEntities lasting readOnlyCopies rests savedFields state upgrade'
+  'character effects groupsTicks homeRegion interest keepEntities lasting rests savedFields state upgrade'
 
 export type Operation = readonly [name: string, n: number]
 

@@ -1,4 +1,4 @@
-/** A call that takes something from a traveller is undone, because the travel may fail. */
+/** A call that changes a traveller's character is undone, because the travel may fail. */
 import { defineCharacter, defineGame, defineRules, int, list, record } from 'tickmesh'
 import { testMatch } from 'tickmesh/testing'
 import { expect, it } from 'vitest'
@@ -10,27 +10,24 @@ const game = defineGame({
   entities: { hero: { fields: { gems: int(0, 99), bag: list(record({ count: int(0, 9) }), 4), hp: int(0, 99) } } },
   messages: { toServer: { board: {} } },
 })
-const initial = { gold: 20, purse: { pass: true }, keys: ['b'], zone: 'main', gems: 5, bag: [{ count: 2 }] }
+const initial = { gold: 20, keys: ['b'], gems: 5, bag: [{ count: 2 }] }
 const character = defineCharacter({ initial })
 type Act = (data: typeof initial, hero: { gems: number; hp: number; bag: Bag }) => unknown
 type Bag = Iterable<{ count: number }> & { pop(): unknown; push(item: { count: number }): unknown }
 
-async function ferry(act: Act, { travelsFirst = false, noRefund = false, awaits = false } = {}) {
+async function ferry(act: Act, { travelsFirst = false, noRefund = false } = {}) {
   const rules = defineRules(game, {
     character,
     savedFields: { hero: ['gems', 'bag'] },
     onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, hp: 9 }),
     messages: {
       board(room, player) {
-        const run = () => {
-          const travel = () => room.travel(player, { room: 'island', noRefund })
-          if (travelsFirst) travel()
-          const hero = room.world.hero.ownedBy(player.seat) ?? expect.unreachable()
-          if (act.length === 1) character.change([player], (data) => void act(data, hero))
-          else act(initial, hero)
-          if (!travelsFirst) travel()
-        }
-        return awaits ? Promise.resolve().then(run) : run()
+        const travel = () => room.travel(player, { room: 'island', noRefund })
+        if (travelsFirst) travel()
+        const hero = room.world.hero.ownedBy(player.seat) ?? expect.unreachable()
+        if (act.length === 1) character.change([player], (data) => void act(data, hero))
+        else act(initial, hero)
+        if (!travelsFirst) travel()
       },
     },
   })
@@ -44,28 +41,43 @@ async function ferry(act: Act, { travelsFirst = false, noRefund = false, awaits 
   return { error: error?.message, room: ann.roomId, saved: character.of(player ?? expect.unreachable()) }
 }
 
-const TOLLS: [string, Act][] = [
-  ['gold', (data) => data.gold--],
-  ['purse.pass', (data) => Object.assign(data.purse, { pass: false })],
-  ['keys', (data) => data.keys.pop()],
-  ['gems', (data) => data.gems--],
-  ['gems', (_, hero) => hero.gems--],
-  ['bag', (_, hero) => hero.bag.pop()],
-  ['bag.0.count', (_, hero) => Object.assign(hero, { bag: [{ count: 1 }] })],
-]
-
-it.each(TOLLS)('a toll of %s is undone with its travel, before or after it', async (path, act) => {
-  for (const how of [{}, { travelsFirst: true }, { awaits: true }])
-    expect(await ferry(act, how)).toEqual({ error: expect.stringContaining(`"${path}"`), room: 'main', saved: initial })
+it.each<[string, Act]>([
+  ['a toll', (data) => data.gold--],
+  ['a swapped item', (data) => data.keys.splice(0, 1, 'stub')],
+  ['a debt', (data) => data.gold++],
+  ['a saved field, within change', (data) => data.gems--],
+  ['a saved field', (_, hero) => hero.gems++],
+  ['a saved list', (_, hero) => hero.bag.push({ count: 1 })],
+  ['a replaced list', (_, hero) => Object.assign(hero, { bag: [{ count: 1 }] })],
+])('%s is undone with its travel, before or after it', async (_, act) => {
+  const error = expect.stringContaining('noRefund: true')
+  for (const travelsFirst of [false, true])
+    expect(await ferry(act, { travelsFirst })).toEqual({ error, room: 'main', saved: initial })
 })
 
 it.each<[string, Act]>([
-  ['a reward', (data) => data.gold++],
-  ['a permission', (data) => [data.keys.unshift('a'), Object.assign(data, { zone: 'island' })]],
-  ['a reward in saved fields', (_, hero) => [hero.gems++, hero.bag.push({ count: 1 })]],
+  ['a read within change', (data) => data.gold],
   ['a field that is not saved', (_, hero) => hero.hp--],
 ])('%s goes with a travel', async (_, act) => {
   expect(await ferry(act)).toMatchObject({ error: undefined, room: 'island' })
+})
+
+it("a change of another player's character goes with a travel", async () => {
+  const match = testMatch(game, {
+    character,
+    savedFields: { hero: ['gems', 'bag'] },
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+    messages: {
+      board(room, player) {
+        for (const hero of room.world.hero) if (hero.owner !== player.seat) hero.gems++
+        room.travel(player, { room: 'island' })
+      },
+    },
+  })
+  const [ann] = [await match.join(), await match.join()]
+  ann.send('board')
+  await match.until(() => ann.roomId === 'island', 5_000)
+  expect(match.room.world.hero.ownedBy(2)?.gems).toBe(6)
 })
 
 it('`noRefund` keeps a penalty', async () => {

@@ -67,7 +67,6 @@ export class ServerRoom extends CoreRoom {
     features.add(saves)
     features.add(saves?.characters)
     features.add(this.core.answers?.owned)
-    states.add(saves?.characters?.copies)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 
     features.services = { saves, savedSeats, ranked, watches, spectators: feed }

@@ -392,8 +392,7 @@ export class RoomFacade {
     if (leaving === undefined || match.isOver) return false
     const character = this.#parts.features.services.saves?.characters?.slotOf(leaving.forRules)
     // A travel that returns false would lose its toll, too.
-    if (character !== undefined && destination.noRefund !== true)
-      refuseToll(match.transaction, () => character.lossInCall())
+    if (character !== undefined && destination.noRefund !== true) refuseToll(match.transaction, character)
     if (!transfers.begin(leaving, destination, match.transaction)) return false
     match.transaction.onCommit(() => this.#ignoreMessages(leaving))
     return true

@@ -4,6 +4,7 @@ import { nameWithSameWords, nearestName } from '../errors/did-you-mean.ts'
 import { hasOwn } from '../platform/has-own.ts'
 import { KNOWN_OPTIONS } from './known-options.ts'
 import { HABITS } from './other-framework-hints.ts'
+import { REMOVED_OPTIONS } from './removed-options.ts'
 import type { Advice } from './usage-warning.ts'
 
 /** A public function that takes options. */
@@ -55,7 +56,7 @@ function isAuthorsOwn(name: string, options: object): boolean {
 }
 
 function remedyFor(name: string, known: readonly string[], options: object): string {
-  const habit = hasOwn(HABITS, name) ? HABITS[name] : undefined
+  const habit = hasOwn(HABITS, name) ? HABITS[name] : REMOVED_OPTIONS.get(name)
   if (habit !== undefined) return habit
   const words = (one: string) => one.replace(/(?<=[a-z])[A-Z]/g, '-$&').toLowerCase()
   const missing = known.filter((one) => !(one in options))

@@ -106,13 +106,6 @@ export interface UpgradeFunctions<S extends Shape = Shape> {
    * - Timers and effects are also restored when the room migrates to rules that have their handler.
    */
   readonly dropped?: readonly string[]
-  /**
-   * Declares that the rules write no copy of a character's data from a field or attribute back into the character, or
-   * that these functions convert each such copy. Without it, a match that may have a copy stays on its version if this one
-   * migrates the character, saves another of its properties, or, without `savedFields`, adds or removes a field of the
-   * player's entity.
-   */
-  readonly keepCopies?: boolean
   /** For each type, a function that converts one entity from the other version. */
   readonly entities?: {
     readonly [Name in EntityName<S>]?: Convert<EntityValues<S, Name>, [entity: EntityFate<TypesOf<S>>]>
@@ -151,7 +144,6 @@ export interface UntypedDowngrade {
 export interface UntypedUpgrade {
   readonly renamedFrom?: RenamedFrom
   readonly dropped?: readonly string[]
-  readonly keepCopies?: boolean
   readonly entities?: Readonly<Record<string, UntypedEntityConvert | undefined>>
   readonly grids?: Readonly<Record<string, ConvertCell<unknown> | undefined>>
   readonly roomAttributes?: UntypedConvert

@@ -6,9 +6,9 @@
  */
 import { expect } from 'vitest'
 import { giftsFor, loaded, type Save } from './character-model.ts'
-import { type Design, declared } from './design.ts'
+import type { Design } from './design.ts'
 import { Fleet, type Site } from './fleet.ts'
-import { LASTING, type Style, TIMER_MS, versionOf } from './version.ts'
+import { LASTING, TIMER_MS, versionOf } from './version.ts'
 import { WorldModel } from './world-model.ts'
 
 /** Cy reaches the new release before its room, leaves while the room moves, or goes to the new release and back. */
@@ -18,7 +18,6 @@ export type Travel = (typeof TRAVELS)[number]
 const STAYING = ['ann', 'eve', 'cy']
 
 export class DeployScenario {
-  readonly #style: Style
   readonly #count: (outcome: string) => void
   readonly #fleet: Fleet
   readonly #saves = new Map<string, Save>()
@@ -28,8 +27,7 @@ export class DeployScenario {
   #gifts = 0
   #isCyOnTheWay = false
 
-  constructor(first: Design, style: Style, count: (outcome: string) => void) {
-    this.#style = style
+  constructor(first: Design, count: (outcome: string) => void) {
     this.#count = count
     this.#fleet = new Fleet(this.#versionOf(first))
     this.#site = this.#fleet.first
@@ -88,7 +86,7 @@ export class DeployScenario {
   }
 
   #versionOf(design: Design) {
-    return versionOf(design, this.#style, (room, { id }, tag) =>
+    return versionOf(design, (room, { id }, tag) =>
       this.#worlds.get(room)?.rung.push({ of: id, spot: Number(tag), part: 'timer', value: 1 }),
     )
   }
@@ -111,11 +109,8 @@ export class DeployScenario {
     this.#isCyOnTheWay = false
     const page = await site.join(account, room)
     const save = loaded(site.version.design, this.#saves.get(account))
-    this.#count(`player: ${save === undefined ? 'unfit' : 'loaded'}, ${this.#style}`)
-    // A copy by hand that does not fit makes `onJoin` throw.
-    const isNewer = (this.#saves.get(account)?.version ?? 0) > site.version.design.migrations.length
-    const refusal = this.#style === 'declared' || isNewer ? 'JOIN_REFUSED' : 'INTERNAL'
-    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(save ? undefined : refusal)
+    this.#count(`player: ${save === undefined ? 'unfit' : 'loaded'}`)
+    expect(page.closed?.code, `${account} joins (${page.closed?.message})`).toBe(save ? undefined : 'JOIN_REFUSED')
     if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     if (save !== undefined) return void this.#saves.set(account, save)
     this.#fleet.rig.run(300)
@@ -127,10 +122,9 @@ export class DeployScenario {
     const seated = [...this.#saves.keys()].filter((account) => old.seatOf(account)?.room.id === id)
     const saves = seated.map((account) => loaded(next.version.design, this.#saves.get(account)))
     const hasMoved = old.move(id, next)
-    if (seated.length > 0) this.#count(`match: ${hasMoved ? 'moved on' : 'ended'}, ${this.#style}`)
+    if (seated.length > 0) this.#count(`match: ${hasMoved ? 'moved on' : 'ended'}`)
     if (!hasMoved) {
-      const mayEnd =
-        this.#partsCopies(old, next) || seated.length === 0 || saves.includes(undefined) || this.#worlds.has(id)
+      const mayEnd = seated.length === 0 || saves.includes(undefined) || this.#worlds.has(id)
       expect(mayEnd, `the match in ${id} ends with a reason`).toBe(true)
       old.close(id)
       for (const account of seated) this.#checkStored(account)
@@ -145,15 +139,6 @@ export class DeployScenario {
       expect(page.welcome?.resumed, `${account} is back in the seat (${page.closed?.message})`).toBe(true)
       if (page.welcome?.resume) this.#resumeTokens.set(account, page.welcome.resume)
     }
-  }
-
-  /** Whether the release migrates the characters or changes the hero, while the rules have copies by hand. */
-  #partsCopies(...sites: Site[]): boolean {
-    const [before, after] = sites.map(({ version: { design } }) => {
-      const ids = declared(design.things, 'hero', 'purse', 'part').map(({ id }) => id)
-      return `${design.migrations.length} ${ids}`
-    })
-    return this.#style !== 'declared' && before !== after
   }
 
   #travel(from: Site): void {
@@ -189,11 +174,9 @@ export class DeployScenario {
   #checkSeated(site: Site, account: string): void {
     const seat = site.seatOf(account)
     if (seat === undefined) return
-    const { character, fieldsOf, keep } = site.version
+    const { character, fieldsOf } = site.version
     const owned = { ...character.of(seat.player), ...fieldsOf(seat.room, seat.player) }
     expect(owned, `what ${account} has in the game`).toEqual(this.#saves.get(account)?.data)
-    // The model has the new parts of a bag from now on. Gifts come later, so they still wait for `onLeave`.
-    if (this.#style === 'copied in onLeave') keep(seat.room, seat.player)
   }
 
   #checkStored(account: string): void {

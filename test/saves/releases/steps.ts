@@ -2,7 +2,6 @@
 import * as fc from 'fast-check'
 import { DeployScenario, TRAVELS, type Travel } from './deploy-scenario.ts'
 import { EDITS, type Edit, edited, FIRST } from './design.ts'
-import type { Style } from './version.ts'
 
 interface Step {
   /** The edits of a new release, or how many releases a rollback goes back. */
@@ -28,9 +27,9 @@ export const step = fc.record({
 })
 
 /** Each release builds on the newest one, also after a rollback. In the end, the first one returns, and then the newest. */
-export async function play(style: Style, steps: readonly Step[], count: (what: string) => void): Promise<void> {
+export async function play(steps: readonly Step[], count: (what: string) => void): Promise<void> {
   const releases = [FIRST]
-  const deployScenario = new DeployScenario(FIRST, style, count)
+  const deployScenario = new DeployScenario(FIRST, count)
   let [running, serial] = [0, 0]
   async function deploy(at: number, travel: Travel, hasGifts: boolean, hasSleepers = false) {
     count(at < running ? 'rollback' : 'release')

@@ -3,10 +3,6 @@ import { defineCharacter, defineGame, enumeration, grid, int, list, record, toPl
 import type { ServerRoom } from '../../../server/src/features/server-room.ts'
 import { type Data, type Design, declared, INITIAL, type Kind, nameOf, type Thing } from './design.ts'
 
-/** How belongings get from the fields into the character. */
-export const STYLES = ['declared', 'copied in each tick', 'copied in onLeave'] as const
-export type Style = (typeof STYLES)[number]
-
 export type Room = ServerRoom['forRules']
 export type Player = NonNullable<ReturnType<Room['players']['get']>>
 export type Version = ReturnType<typeof versionOf>
@@ -82,7 +78,7 @@ function upgradeOf({ things }: Design) {
 }
 
 /** `rang` gets the room and the data of each timer that runs. */
-export function versionOf(design: Design, style: Style, rang: (room: string, timer: Thing, tag: unknown) => void) {
+export function versionOf(design: Design, rang: (room: string, timer: Thing, tag: unknown) => void) {
   const { things, migrations } = design
   const character = defineCharacter<Data>({ initial: initialOf(design), migrations })
   const [type = ''] = declared(things, 'hero').map(nameOf)
@@ -95,10 +91,8 @@ export function versionOf(design: Design, style: Style, rang: (room: string, tim
   }
   const spawn = (room: Room, player: Player) => {
     if (heroOf(room, player) !== undefined) return
-    room.spawn(type, { ...(style !== 'declared' && pick(character.of(player))), owner: player.seat })
+    room.spawn(type, { owner: player.seat })
   }
-  const keep = (room: Room, player: Player) =>
-    character.change(player, (data) => void Object.assign(data, fieldsOf(room, player)))
   const forAll = (act: (room: Room, player: Player) => void) => (room: Room) => {
     for (const player of room.players.values()) act(room, player)
   }
@@ -109,8 +103,7 @@ export function versionOf(design: Design, style: Style, rang: (room: string, tim
     timers: byName(declared(things, 'timer'), (timer) => (room: Room, tag: unknown) => rang(room.id, timer, tag)),
     onJoin: spawn,
     onRestore: forAll(spawn),
-    ...(style === 'declared' ? { savedFields: { [type]: fields } } : { onLeave: keep }),
-    ...(style === 'copied in each tick' && { onTick: forAll(keep) }),
+    savedFields: { [type]: fields },
   }
-  return { design, game: gameOf(design), rules, character, heroOf, fieldsOf, keep }
+  return { design, game: gameOf(design), rules, character, heroOf, fieldsOf }
 }

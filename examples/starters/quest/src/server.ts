@@ -28,8 +28,7 @@ export const rules = defineRules(game, {
   lasting: (id) => id === 'main',
 
   // Running matches and the saved town go on in a new version of the game.
-  // `keepCopies` says that no old copy of a character is written back, so they also go on after a data migration.
-  upgrade: { level: newestMap, keepCopies: true },
+  upgrade: { level: newestMap },
 
   // A player gets only what is a little more than a screen around its hero, and the heroes of its party.
   interest: { grid: { radius: 19 * TILE, around: ['hero'] } },

@@ -3,7 +3,7 @@
  * player who was offline: from the fields that the match saved into its data, through the migrations, into the new fields.
  */
 import { toPlain } from '@tickmesh/shared'
-import { type Replica, type SchemaConversion, UpgradeRefusal, type World } from '@tickmesh/shared/internal'
+import { type Replica, type SchemaConversion, UpgradeRefusal } from '@tickmesh/shared/internal'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { SESSIONS } from '../../room/players/session-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
@@ -17,7 +17,6 @@ import {
   unpackCharacter,
 } from './character-data.ts'
 import { storedValueOf } from './check-field-value.ts'
-import { OutdatedCopies } from './outdated-copies.ts'
 import { savedValuesOf } from './saved-field-sync.ts'
 import { type SavedField, type SavingGame, savedFieldsOf } from './saved-fields.ts'
 import { readStored, storedText } from './stored-character.ts'
@@ -27,8 +26,6 @@ export class ArrivingCharacters {
   readonly characters = new Map<string, CharacterData>()
   readonly #bySeat = new Map<number, CharacterData>()
   readonly #next: SavingGame
-  readonly #world: World
-  readonly #copies: OutdatedCopies
   readonly #fields: readonly SavedField[]
   /** The fields that the match has saved so far. */
   readonly #saved: NonNullable<SavingGame['rules']['savedFields']>
@@ -41,8 +38,6 @@ export class ArrivingCharacters {
     this.#next = next
     this.#fields = savedFieldsOf(next)
     this.#saved = stateTables.rowsOf(RUN)[0]?.savedFields ?? {}
-    this.#world = match.sim.world
-    this.#copies = new OutdatedCopies(next, stateTables, this.#saved)
     const definition = next.rules.character?.definition
     if (definition === undefined) return
     const sessions = stateTables.rowsOf(SESSIONS).filter(({ who }) => who.isBot !== true)
@@ -55,7 +50,6 @@ export class ArrivingCharacters {
         this.characters.set(key, migrated(definition, version, data, []))
         continue
       }
-      this.#copies.checkCharacter(seat, version, stored.data)
       const before = { ...stored.data, ...savedValuesOf(match.sim, this.#saved, seat) }
       const after = migrated(definition, version, storedText(before, stored.removed), this.#fields)
       this.characters.set(key, after)
@@ -63,9 +57,8 @@ export class ArrivingCharacters {
     }
   }
 
-  /** Lets an upgrade set the saved fields, whatever the author's functions do with them. Throws UpgradeRefusal. */
+  /** Lets an upgrade set the saved fields, whatever the author's functions do with them. */
   addTo(conversion: SchemaConversion): this {
-    this.#copies.checkEntities(this.#world, conversion)
     const { functions, renames, to } = conversion
     const { initial } = this.#next.rules.character?.definition ?? {}
     const entities = { ...functions.entities }

@@ -7,13 +7,10 @@ import type { Transaction } from '../../room/match/transaction.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { Hold } from '../../store/store-api.ts'
 import type { SaveSession } from '../saves/save-session.ts'
-import { CallLosses } from './call-losses.ts'
 import { type CharacterData, type Definition, packCharacter, type Values } from './character-data.ts'
-import type { SavedFieldStorage } from './saved-field-storage.ts'
 import type { Owner } from './saved-field-sync.ts'
 
 export interface SlotParts {
-  holdingsOf(seat: number): readonly SavedFieldStorage[]
   readonly definition: Definition
   readonly run: SaveSession
   readonly match: { readonly transaction: Transaction }
@@ -34,19 +31,26 @@ export class LoadedCharacter implements Owner {
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
   readonly key: string | undefined
-  readonly losses: CallLosses
   readonly #parts: SlotParts
+  /** The serial number of the last transaction that has changed the character. */
+  #changedIn = -1
 
   constructor(player: ServerPlayer, key: string | undefined, data: CharacterData, parts: SlotParts) {
     this.player = player
     this.data = data
     this.key = key
     this.#parts = parts
-    this.losses = new CallLosses(parts.match.transaction)
   }
 
-  lossInCall(): string | undefined {
-    return this.losses.find(this.value, this.#parts.holdingsOf(this.player.seat))
+  /** The running call has changed the character, by `change` or in a saved field. */
+  noteChange(): void {
+    const { transaction } = this.#parts.match
+    this.#changedIn = transaction.serial
+    transaction.changedSavedData()
+  }
+
+  get isChangedInCall(): boolean {
+    return this.#changedIn === this.#parts.match.transaction.serial
   }
 
   get value(): Values {

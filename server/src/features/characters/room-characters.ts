@@ -18,7 +18,6 @@ import { hasScores } from '../../store/leaderboard-cache.ts'
 import type { DeliveryReader } from '../deliveries/delivery-reader.ts'
 import type { OwnedEffects } from '../deliveries/owned-effects.ts'
 import type { SaveRowLoader } from '../saves/save-row-loader.ts'
-import { CharacterCopies } from './character-copies.ts'
 import {
   type CharacterData,
   CharacterRefusal,
@@ -34,7 +33,7 @@ import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character
 import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
 
-export interface CharacterParts extends Omit<SlotParts, 'definition' | 'holdingsOf' | 'warn'> {
+export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly onJoinFailed?: ((identity: unknown) => void) | undefined
   readonly room: string
   readonly development: boolean
@@ -69,7 +68,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   readonly definition: Definition
   /** Undefined if the rules have no saved fields. */
   readonly belongings: SavedFieldSync | undefined
-  readonly copies: CharacterCopies
   readonly #parts: CharacterParts & SlotParts
   /** By the `player` of the rules. A slot outlasts the stay, so that an `async` `onLeave` can still read it. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
@@ -82,13 +80,10 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   constructor(definition: Definition, parts: CharacterParts) {
     const { match, fields, log } = parts
     this.definition = definition
-    const holdingsOf = (seat: number) => this.belongings?.holdingsOf(seat) ?? []
-    this.#parts = { ...parts, definition, holdingsOf, warn: onceInRoom(log) }
+    this.#parts = { ...parts, definition, warn: onceInRoom(log) }
     this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
-    this.copies = new CharacterCopies(match)
-    match.transaction.listeners.onPlainDataWrite = () => this.copies.noteWrite()
     match.sim.world.onFieldWrite = (entity, place) => {
-      if (this.belongings?.writing(entity as View, place) !== true) this.copies.noteWrite()
+      if (this.belongings?.writing(entity as View, place) === true) this.#bySeat[(entity as View).owner]?.noteChange()
     }
   }
 
@@ -169,7 +164,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const slot = new LoadedCharacter(player, key, data, this.#parts)
     this.#slots.set(forRules, slot)
     this.#bySeat[seat] = slot
-    this.copies.reset(seat)
     Object.defineProperty(forRules, CHARACTERS, { value: this })
     if (key !== undefined) this.#holders.set(key, player)
     return slot
@@ -238,15 +232,15 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   read(player: object): object {
-    return this.#used(player).value
+    return this.#slotFor(player).value
   }
 
   change(players: readonly object[], edit: (...data: never[]) => unknown): unknown {
-    const slots = players.map((player) => this.#used(player))
+    const slots = players.map((player) => this.#slotFor(player))
     return this.changeSlots(slots, edit)
   }
 
-  /** Like `change`, but does not count as a use by the rules. */
+  /** Like `change`, for characters that the caller has already found. */
   changeSlots(slots: readonly LoadedCharacter[], edit: (...data: never[]) => unknown): unknown {
     const { state } = this.#parts.run
     if (slots.some(({ isLeft }) => isLeft) || state === 'ending' || state === 'over') throw new LateCallError('change')
@@ -273,10 +267,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   #commitEdit(slot: LoadedCharacter, data: CharacterData): void {
-    const before = slot.value
     if (!slot.set(data)) return
-    slot.losses.changed(before)
-    this.#parts.match.transaction.changedSavedData()
+    slot.noteChange()
     this.belongings?.write(slot.player.seat)
   }
 
@@ -298,11 +290,10 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return packChange(this.definition, changed, slot.data, data)
   }
 
-  #used(player: object): LoadedCharacter {
+  #slotFor(player: object): LoadedCharacter {
     const slot =
       this.#slots.get(player) ??
       wrong('change got something that is no player of this room.', 'Pass only players of one room.')
-    if (!slot.isLeft) this.copies.noteUse(slot.player.seat)
     return this.#refreshed(slot)
   }
 

@@ -22,9 +22,6 @@ export class SavedFieldStorage {
   readonly #raws: Int32Array
   /** The world's tick when `hasChanged` last ran. */
   #tick = 0
-  /** For each of `fields`: its encoded value before the first write of the transaction with the serial number `#writtenIn`. */
-  readonly #rawsBeforeCall: Int32Array
-  #writtenIn = -1
 
   constructor(world: World, transaction: Transaction, table: Table, seat: number, fields: readonly SavedField[]) {
     this.#world = world
@@ -33,7 +30,6 @@ export class SavedFieldStorage {
     this.seat = seat
     this.fields = fields.filter(({ type }) => type === table.type)
     this.#raws = new Int32Array(this.fields.length)
-    this.#rawsBeforeCall = new Int32Array(this.fields.length)
     this.vault = table.objects.makeDetached()
     this.holder = this.vault
   }
@@ -51,23 +47,6 @@ export class SavedFieldStorage {
       this.#raws.set(raws)
       this.#tick = tick
     })
-  }
-
-  /** The rules are about to write a field of the holder. */
-  writing(): void {
-    const { serial } = this.#transaction
-    if (this.#writtenIn === serial) return
-    this.#writtenIn = serial
-    for (let at = 0; at < this.fields.length; at++)
-      this.#rawsBeforeCall[at] = rawOf(this.holder, (this.fields[at] as SavedField).offset)
-  }
-
-  /** An entity with the saved fields as the running call has found them. Undefined if the call has written none. */
-  beforeCall(): View | undefined {
-    if (this.#writtenIn !== this.#transaction.serial) return undefined
-    const copy = this.table.objects.makeDetached()
-    for (const [at, { offset }] of this.fields.entries()) copy.ints[offset + copy.row] = this.#rawsBeforeCall[at] ?? 0
-    return copy
   }
 
   /** The previous holder still shows the values, until `empty` is called for it. */

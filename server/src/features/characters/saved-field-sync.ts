@@ -105,7 +105,7 @@ export class SavedFieldSync {
     this.#hasChanged(seat)
   }
 
-  /** Game code is about to write a field. Returns whether it is a saved one. */
+  /** Game code is about to write a field. Returns whether that changes the character of the entity's owner. */
   writing(entity: View, place: string): boolean {
     return this.#savedFieldTransfers.writing(entity, place)
   }

@@ -54,23 +54,18 @@ export class SavedFieldTransfers implements WorldObserver {
     if (field !== undefined) this.#refuse(overwritten(field))
   }
 
-  /** Game code is about to write a field. Returns whether it is a saved one. */
+  /** Game code is about to write a field. Returns whether that changes the character of the entity's owner. */
   writing(entity: View, place: string): boolean {
     const field = this.#fields.get(place)
     if (field === undefined) return false
     const observed = this.#observed.get(entity)
     // A motion only moves the entity, which may have lost its owner earlier in these steps.
-    if (entity.world.clamping && observed !== undefined) return true
+    if (entity.world.clamping && observed !== undefined) return false
     if (observed?.kind === 'former' || !entity.alive) this.#refuse(missedPlayer(field, entity))
-    if (observed === undefined) {
-      const holding = this.#holdingOf(entity, entity.owner)
-      if (entity !== holding?.holder) return true
-      this.#match.transaction.changedSavedData()
-      holding.writing()
-    } else if (takesOver(entity, observed.holding)) this.#refuse(overwritten(field))
-    else if (!observed.written.includes(field))
-      this.#observe(entity, { ...observed, written: [...observed.written, field] })
-    return true
+    if (observed === undefined) return entity === this.#holdingOf(entity, entity.owner)?.holder
+    if (takesOver(entity, observed.holding)) this.#refuse(overwritten(field))
+    if (!observed.written.includes(field)) this.#observe(entity, { ...observed, written: [...observed.written, field] })
+    return false
   }
 
   #refuse(error: NetError): never {

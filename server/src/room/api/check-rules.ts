@@ -53,7 +53,6 @@ export interface UntypedRules {
   readonly homeRegion?: string | ((room: string) => string | undefined)
   readonly rests?: boolean
   readonly keepEntities?: boolean
-  readonly readOnlyCopies?: boolean
   readonly groupsTicks?: boolean
   readonly interest?: UntypedInterest
   readonly upgrade?: boolean | UntypedUpgrade

@@ -518,8 +518,8 @@ export interface Room<S extends Shape = Shape> {
    *
    *     if (!room.travel(player, { game: 'cave', room: 'cave-7' })) room.warn(player, 'The gate is stuck.')
    *
-   * A call that also takes something from the player's character throws. Charge a toll in the destination's `onJoin`.
-   * To take is to lower a number, shorten a list, or clear or remove a value.
+   * A call that also changes the player's character or saved fields throws, unless it passes `noRefund`. Charge a toll in
+   * the destination's `onJoin`.
    *
    * With `keepPlaying` or React's hooks, the player also arrives:
    *
@@ -693,17 +693,11 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   /** Each player's persistent data, such as an inventory, from `defineCharacter`. It is loaded before `onJoin`. */
   readonly character?: { readonly definition: object }
   /**
-   * Declares that the rules never write a copy of a character back into it, as from a field in `onLeave`. An operator's
-   * change then applies at once. Otherwise, once the rules have called `of` or `change` for a player, a change of more than
-   * saved fields waits until that player leaves.
-   */
-  readonly readOnlyCopies?: boolean
-  /**
    * The fields of a player's entity that are part of its `character`: `{ hero: ['gold', 'bag'] }`. They get the saved values
    * when the entity is spawned, and what rules, steps and commands do to them is saved. Each must be in `initial`, too.
    *
    * Loot an entity before you despawn it or change its owner: a later write to a saved field throws. Do not copy a
-   * character into other fields by hand, because a deploy cannot convert such copies: see `upgrade.keepCopies`.
+   * character into other fields by hand, because no migration or edit reaches such a copy.
    *
    * Every field type except `entityRef` and `parentRef` can be saved. The values belong to the player, so an entity that
    * `keepEntities` keeps loses them, and `onDispose` sees the initial values. Clients do not predict that an entity gets
@@ -806,8 +800,8 @@ export interface Destination {
    */
   readonly options?: Readonly<Record<string, unknown>>
   /**
-   * Lets this call take something from the player's character, such as a penalty for a death. It stays taken even if the
-   * player never arrives. Without this, such a call throws, and is undone.
+   * Lets this call change the player's character or saved fields, as with a penalty for a death. The change stays even if
+   * the player never arrives. Without this, such a call throws, and is undone.
    */
   readonly noRefund?: boolean
 }

@@ -15,12 +15,11 @@ import { RESERVATIONS } from '../seats/replicated-reservations.ts'
 import { SAVED_SEATS } from '../seats/saved-seats-state.ts'
 import { UNFINISHED_JOINS } from '../seats/unfinished-joins-state.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
-import { CHARACTER_COPIES } from '../state/character-copies-state.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
-import { JOIN_EFFECTS, JOIN_STAKES } from '../state/retired-states.ts'
+import { CHARACTER_COPIES, JOIN_EFFECTS, JOIN_STAKES } from '../state/retired-states.ts'
 import { FALLBACK, NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../state/save-session-state.ts'
 
 export const ROOM_STATES = {

@@ -158,6 +158,6 @@ export interface SavesService extends CommitSaves {
 interface CharacterSlot {
   /** Set if the character is saved. */
   readonly key: string | undefined
-  /** The path of a value that the running call has taken from the character or its saved fields. */
-  lossInCall(): string | undefined
+  /** Whether the running call has changed the character or its saved fields. */
+  readonly isChangedInCall: boolean
 }

@@ -31,7 +31,6 @@ export class AttributeSet {
       enter: () => {
         this.beforeWrite?.()
         const isOpen = transaction.enter()
-        transaction.listeners.onPlainDataWrite?.()
         if (owner === 'room') transaction.listeners.onWorldWrite?.(0)
         return isOpen
       },

@@ -120,7 +120,6 @@ export class PrivateState implements StateOwner {
       enter: () => {
         this.beforeWrite?.()
         const isOpen = transaction.enter()
-        transaction.listeners.onPlainDataWrite?.()
         transaction.listeners.onWorldWrite?.(0)
         return isOpen
       },

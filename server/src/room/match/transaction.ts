@@ -10,8 +10,6 @@ type Action = () => void
 interface Listeners {
   /** Called when the rules change an entity with this owner. It is 0 for a grid and the room's attributes, too. */
   onWorldWrite?: ((owner: number) => void) | undefined
-  /** Called when the rules write an attribute, or give data to a timer. */
-  onPlainDataWrite?: Action | undefined
   /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
   beforeChange?: Action | undefined
   /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
@@ -25,12 +23,8 @@ export class Transaction {
   readonly world: WorldUndoLog
   /** Counts the changes, so that a call can tell whether it has made any. */
   changes = 0
-  /** Numbers the calls, and the times between them. While an `async` function waits, all calls share its number. */
-  call = 0
-  /** Numbers the transactions. Unlike `call`, it differs for each. */
+  /** Numbers the transactions, so that a part can record in which one it has changed. */
   serial = 0
-  /** True if the open transaction has the number of earlier calls, which a rollback then keeps. */
-  sharesCall = false
   /** True if saved data has changed since this was reset, or since the rules began to wait for `room.save()`. */
   hasUnsavedChange = false
   readonly #undos: Action[] = []
@@ -55,8 +49,6 @@ export class Transaction {
   begin(): void {
     this.finish()
     this.serial = (this.serial + 1) % 2 ** 30
-    this.#countCall()
-    if (this.#depth === 0) this.sharesCall = this.listeners.beforeChange !== undefined
     const at = 3 * this.#depth++
     this.#starts[at] = this.#undos.length
     this.#starts[at + 1] = this.#held.length
@@ -118,7 +110,6 @@ export class Transaction {
   commit(): void {
     this.finish()
     if (--this.#depth > 0) return void this.world.mark()
-    this.#countCall()
     this.world.clear()
     if (this.#undos.length > 0) this.#undos.length = 0
     if (this.#held.length > 0) this.#end(this.#held.splice(0))
@@ -127,15 +118,10 @@ export class Transaction {
   rollBack(): void {
     const at = 3 * --this.#depth
     const [undos = 0, held = 0, world = 0] = this.#starts.slice(at)
-    if (this.#depth === 0 && !this.sharesCall) this.call++
     this.#finishers.length = 0
     this.#flushers.length = 0
     this.#held.length = held
     this.#end([() => this.world.undoTo(world), ...this.#undos.splice(undos).reverse()])
-  }
-
-  #countCall(): void {
-    if (this.#depth === 0 && this.listeners.beforeChange === undefined) this.call++
   }
 
   #end(actions: readonly Action[]): void {

@@ -123,7 +123,6 @@ export class TickTimers implements StateOwner {
         'Cancel timers that are not needed any more.',
       )
     }
-    if (data !== undefined) transaction.listeners.onPlainDataWrite?.()
     const { draws } = this
     let id = 0
     while (id === 0 || this.byId.has(id)) id = hash32(this.options.publicSeed, nowTick, this.draws++, 0) >>> 1

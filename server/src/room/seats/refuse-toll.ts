@@ -5,18 +5,17 @@
 import { NetError } from '@tickmesh/shared'
 import type { Transaction } from '../match/transaction.ts'
 
-/** `findLoss` names what the call has taken from the traveller. It runs last, because the toll may follow the travel. */
-export function refuseToll(transaction: Transaction, findLoss: () => string | undefined): void {
+/** Fails the call if it changes the traveller's character, before or after `room.travel`. */
+export function refuseToll(transaction: Transaction, character: { readonly isChangedInCall: boolean }): void {
   if (transaction.depth === 0) return
   // The error should lead to the line of `room.travel`, which is no longer on the stack when it is thrown.
   const { stack = '' } = new Error()
   transaction.beforeEnd(() => {
-    const loss = findLoss()
-    if (loss === undefined) return
+    if (!character.isChangedInCall) return
     const error = new NetError(
       'BAD_STATE',
-      `the call took "${loss}" from a player and called room.travel, so it is undone: if the travel failed, the player would have paid for nothing.`,
-      "Charge a toll in the destination's `onJoin`. If the change is meant to stay even then, pass `noRefund: true` to room.travel.",
+      "the call changed a player's character or saved fields, and called room.travel, so it is undone: the change would stay even if the travel failed.",
+      "Charge a toll in the destination's `onJoin`. If the change should stay in any case, write `room.travel(player, { room, noRefund: true })`.",
     )
     throw Object.assign(error, { stack: stack.replace(/^Error\b/, () => String(error)) })
   })

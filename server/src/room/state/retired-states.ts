@@ -1,6 +1,7 @@
 /** Tables that stored matches and shards of earlier releases still have. Copies read them, and no room adopts them. */
+import { flag, optional } from '@tickmesh/shared/internal'
 import { table } from './replicated-table.ts'
-import { NAME, STRING, TIME } from './state-change-validators.ts'
+import { COUNT, NAME, STRING, TIME } from './state-change-validators.ts'
 
 export interface JoinRow {
   readonly id: string
@@ -22,4 +23,15 @@ export const JOIN_STAKES = table<JoinRow>({
   fields: { id: NAME, joiner: STRING, untilMs: TIME },
   max: 4_096,
   forgetsOldest: true,
+})
+
+export const CHARACTER_COPIES = table<{
+  readonly seat: number
+  readonly mayExist: boolean
+  readonly isUsed?: boolean | undefined
+}>({
+  kind: 'copied',
+  lasts: 'session',
+  fields: { seat: COUNT, mayExist: flag, isUsed: optional(flag) },
+  max: 1_001,
 })

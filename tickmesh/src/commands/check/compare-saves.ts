@@ -115,12 +115,9 @@ function migrationChanges({ from, to, isRollback }: VersionTransition, name: str
   const remedy = isRollback
     ? `Release the old code with this migration and one that undoes it, or give up their progress with "tickmesh undo ${name}@${old.length} --reset".`
     : 'Keep the migration, and add one that undoes it.'
-  const copies = Object(to.rules.upgrade).keepCopies
-    ? ''
-    : ' A match whose rules may have copied a character by hand stays on the old build, unless rules.upgrade.keepCopies is true.'
   return (old.length > next.length ? old : next).flatMap((_, at) => {
     const place = `character.migrations[${at}]`
-    if (at >= old.length) return said('added', place, 'none', `Each character is converted when it is loaded.${copies}`)
+    if (at >= old.length) return said('added', place, 'none', 'Each character is converted when it is loaded.')
     if (at >= next.length) return said('removed', place, 'all', `All who have played with it are refused. ${remedy}`)
     if (old[at] === next[at]) return []
     return said(

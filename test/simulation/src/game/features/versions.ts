@@ -24,8 +24,6 @@ export const versions: MakeFeature = (stage) => ({
     const mark = markOf(build)
     return {
       upgrade: takes !== 'none' && {
-        // Some calls use a character and write a field, but none writes a copy back.
-        keepCopies: true,
         ...(stage.has('levels') && { level: lowered }),
         entities: {
           // A sleeping world has no heroes, so no build refuses it for good.
