@@ -205,13 +205,6 @@ it('another server makes the call while she is away, and her next room needs non
   expect([await later(shop), bank.calls]).toEqual([BOUGHT, [bank.calls[0], bank.calls[0]]])
 })
 
-it('a database without an outbox refuses the purchase before it costs anything', async () => {
-  const { rig, ann } = await shopping({ outage: /effect/i })
-  await rig.run(5_000, () => rig.events().includes('outbox-missing'))
-  await expect(ann.ask('sell')).rejects.toThrow()
-  expect([await ann.ask('look'), rig.lines.at(-1).message]).toEqual([UNTOUCHED, expect.stringContaining('no outbox')])
-})
-
 it('the bank is called only once the price is saved', async () => {
   const { rig, ann, bank } = await shopping()
   const heal = rig.outage('refused', /^save$/)

@@ -55,7 +55,7 @@ describe.each(Object.entries(KINDS))('with %s', (_, rules) => {
     expect(rig.events().filter((event) => event.startsWith('effects-'))).toEqual(['effects-left'])
   })
 
-  it('no payout runs before its save while a new server does not know yet whether it has an outbox', LONG, async () => {
+  it('no payout runs before its save while a new server has yet to read its outbox', LONG, async () => {
     const { rig, wire, win, banked, bagOf } = await playing({ rules, fails: (name) => name === 'keyedEffects' })
     wire.fails = () => true
     await win()
@@ -68,21 +68,24 @@ describe.each(Object.entries(KINDS))('with %s', (_, rules) => {
 })
 
 it.each(['characters', 'a persistent world'])(
-  'with %s and no outbox, a server says so, and pays once',
+  'with %s, a payout is paid once although the outbox refuses its requests for a while',
   async (kind) => {
-    const { rig, win, enter, banked } = await playing({ rules: KINDS[kind], fails: (name) => name.endsWith('Effects') })
+    let isRefusing = true
+    const fails = (name) => isRefusing && name.endsWith('Effects')
+    const { rig, win, enter, banked } = await playing({ rules: KINDS[kind], fails })
     await win()
     await rig.run(10_000)
+    isRefusing = false
     await enter('bob')
-    await rig.run(2_000)
-    expect([banked(), rig.events()]).toEqual([100, ['outbox-missing']])
+    await rig.run(30_000)
+    expect([banked(), rig.events()]).toEqual([100, ['outbox-stalled', 'outbox-back']])
   },
 )
 
 it.each([
   ['the end of a match', (match) => match.win()],
   ['a leave', ({ rig, ann }) => rig.finish(ann.client.leave())],
-])('the save after %s waits until a new server knows that it can carry the payout', async (_, end) => {
+])('the save after %s carries the payout before a new server has read its outbox', async (_, end) => {
   const match = await playing({ fails: (name) => name === 'keyedEffects' })
   const { rig, first, start, wire, bugs, banked, bagOf } = match
   wire.fails = () => true
@@ -95,7 +98,9 @@ it.each([
   bugs.bankIsDown = false
   start({ line: undefined })
   const gold = await bagOf('ann')
-  expect(gold + banked()).toBe(100)
+  // The killed server's claim must expire.
+  await rig.run(60_000)
+  expect([gold, banked()]).toEqual([0, 100])
 })
 
 it('a stop gives back a claim that is under way', LONG, async () => {
@@ -471,15 +476,6 @@ describe('a player who leaves a running match', () => {
     wire.fails = () => false
     await rig.run(1_000)
     expect([banked(), await bagOf('ann')]).toEqual([100, 0])
-  })
-
-  it('is paid by her room after the save if the database has no outbox', async () => {
-    const fails = (name) => name.endsWith('Effects')
-    const { rig, wire, banked } = await leaving((name) => fails(name) || name === 'save', { fails })
-    expect(banked()).toBe(0)
-    wire.fails = fails
-    await rig.run(1_000)
-    expect(banked()).toBe(100)
   })
 
   it('finds her last write when she rejoins, and no older one follows it', async () => {

@@ -18,13 +18,7 @@ function addCrates(room, count) {
  * Ann has sold for 10 and put 1 into the chest. Both are answered, but neither is saved, and the bank is down.
  * `onLeave` banks her bag, so an audit also shows whether the last hooks count.
  */
-async function answered({
-  hasOpaque = false,
-  rules: more = {},
-  isCut = false,
-  hasOutbox = true,
-  hasLevel = false,
-} = {}) {
+async function answered({ hasOpaque = false, rules: more = {}, isCut = false, hasLevel = false } = {}) {
   const kinds = { ...KINDS['a persistent world'], ...KINDS['saved fields'] }
   const gold = goldRig({ rules: { ...kinds, ...more } })
   const { rig, rules, bugs, enter } = gold
@@ -47,11 +41,9 @@ async function answered({
     },
   })
   const start = (changes) => gold.start({ game, line, ...changes })
-  if (!hasOutbox) rig.outage('refused', /effect/i)
   const first = start()
   const ann = await enter('ann', 'den', game)
   await rig.run(1_500)
-  await rig.run(5_000, () => hasOutbox || rig.events().includes('outbox-missing'))
   bugs.bankIsDown = true
   faults.isCut = isCut
   for (const what of ['sell', 'stash']) await ann.ask(what)
@@ -187,14 +179,14 @@ describe.each([
   })
 })
 
-describe('without an outbox', () => {
+describe('after a kill', () => {
   it.each([
     ['restores', { build: 'one' }, {}],
     ['refuses', { build: 'two' }, { upgrade: false }],
   ])(
     'a server that %s the ended match pays the effects of a fallback save that has arrived',
     async (_, changes, more) => {
-      const gold = await answered({ hasOpaque: true, hasOutbox: false })
+      const gold = await answered({ hasOpaque: true })
       gold.faults.failsToSave = true
       await gold.ended()
       await gold.rig.run(1_000)
@@ -214,7 +206,7 @@ describe('without an outbox', () => {
       await new Promise((resolve) => waiting.push(resolve))
       room.effect('deposit', 7)
     }
-    const gold = await answered({ hasOutbox: false, rules: { onLeave() {}, onDispose } })
+    const gold = await answered({ rules: { onLeave() {}, onDispose } })
     gold.due.push((room) => room.close())
     await gold.ended()
     await gold.rig.run(2_000)

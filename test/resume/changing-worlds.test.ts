@@ -66,8 +66,6 @@ async function day({ game, rules }, saved, play = nothing) {
   const writes = []
   const tapDatabase = (store) => ({
     ask(name, given, done) {
-      // Without an outbox, the last save keeps the pending effect in the world, as earlier saves do.
-      if (name.endsWith('Effects')) return done({ ok: false, problem: 'it has no outbox' })
       if (name === 'save') writes.push(...given.rows.flatMap(({ content }) => content ?? []))
       store.ask(name, given, (answer) => {
         if (name === 'take' && saved) Object.assign(answer.result, { version: saved.version, data: saved.data })
@@ -75,15 +73,18 @@ async function day({ game, rules }, saved, play = nothing) {
       })
     },
   })
-  const log = ({ event, message }) => event === 'outbox-missing' || lines.push(`${event} ${message}`)
+  const log = ({ event, message }) => lines.push(`${event} ${message}`)
   const lab = new Lab({ seed: 1, game, rules: { onCreate: furnish, ...rules }, log, tapDatabase, development: false })
   await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
   play(lab.host.rooms.get('main'), lab.host.runner.roomNamed('main'))
   await lab.run(100)
+  // The last save would move the pending effect from the world into the outbox.
+  void lab.host.rooms.get('main')?.save()
+  await lab.run(500)
+  const whileAwake = writes.at(-1)
   lab.host.close()
-  // The last save waits until the server has found out that there is no outbox.
-  await lab.run(2_500)
-  return { saved: writes.at(-1), writes, log: lines.join('\n') }
+  await lab.run(100)
+  return { saved: whileAwake, writes, log: lines.join('\n') }
 }
 const { saved: SAVED } = await day(FIRST)
 

@@ -84,6 +84,14 @@ describe('a server that stops while its backend is away', () => {
     expect(fs.existsSync(path)).toBe(false)
   })
 
+  it('does not start with a file that it cannot read, and leaves the file as it is', async () => {
+    const { dir, path, start } = machine()
+    fs.mkdirSync(dir, { recursive: true })
+    fs.writeFileSync(path, '{"format":2}\n')
+    await expect(start()).rejects.toThrow(/of a later Tickmesh.*move it away/)
+    expect(fs.readFileSync(path, 'utf8')).toBe('{"format":2}\n')
+  })
+
   it('gives an effect up only if it cannot write the file', { timeout: 60_000 }, async () => {
     const { dir, backend, events, start } = machine()
     const { server, room } = await start()

@@ -1,5 +1,6 @@
 /** A server's outbox in a file, and the operator's view of both its outboxes. `serve` loads this if it has effects or a database. */
 import { resolve } from 'node:path'
+import { NetError } from '@tickmesh/shared'
 import { Outbox } from '../features/outbox/outbox.ts'
 import { outboxServerOf } from '../features/outbox/outbox-server.ts'
 import type { SavesOptions } from '../features/saves/saves.ts'
@@ -33,7 +34,7 @@ interface OutboxParts extends Pick<SavesOptions, 'timer' | 'log' | 'entropy' | '
   wallMs(): number
 }
 
-/** Returns undefined if the server has neither a database nor a file. */
+/** Returns undefined if the server has neither a database nor a file. Throws BAD_STATE if it cannot read the file. */
 export function openOutbox(parts: OutboxParts): ServerOutbox | undefined {
   const { database, timer } = parts
   const file = parts.path === undefined ? undefined : fileOutboxOf(resolve(parts.path), parts)
@@ -60,6 +61,7 @@ export function openOutbox(parts: OutboxParts): ServerOutbox | undefined {
 }
 
 function fileOutboxOf(file: string, { timer, log, entropy, origin, wallMs }: OutboxParts) {
+  assertReadable(file, wallMs)
   let logged: string | undefined
   const store = new OutboxFile(file, wallMs, (problem) => {
     const message = `${problem}. The effects in that file wait until the server can use it.`
@@ -71,6 +73,15 @@ function fileOutboxOf(file: string, { timer, log, entropy, origin, wallMs }: Out
   const drawId = () => randomId(entropy, 2)
   const outbox = new Outbox({ store: paced(store, timer), database, timer, log, origin, isDurable: true, file, drawId })
   return { outbox, requests: operatorRequests(store, timer) }
+}
+
+/** Without the file's keys, the server could not keep effects in order. */
+function assertReadable(file: string, wallMs: () => number): void {
+  new OutboxFile(file, wallMs).ask('countEffects', null, (answer) => {
+    if (answer.ok) return
+    const remedy = 'It has pending effects. Repair it, or move it away to give them up.'
+    throw new NetError('BAD_STATE', `The server ${answer.problem}.`, remedy)
+  })
 }
 
 /** A request takes time for each row in the file. Late answers leave most time to the ticks, and let outcomes gather. */

@@ -34,7 +34,6 @@ export interface CharacterAnswersParts {
   readonly owned: OwnedEffects
   readonly run: SaveSession
   readonly database: Store
-  readonly outbox: { readonly isMissing: boolean }
 }
 
 const MAX_OF_CHARACTER = 32
@@ -76,8 +75,7 @@ export class CharacterAnswers implements OwnedAnswers {
   }
 
   #refuseIfFull(owner: string, name: string, player: object, held: readonly HeldEffect[]): void {
-    const { owned, outbox } = this.#parts
-    if (outbox.isMissing) throw cannotQueue(name, 'the database has no outbox: see "outbox-missing" in the log')
+    const { owned } = this.#parts
     const { all } = owned
     const isAwaited = ({ id, stage, game }: CharacterEffect) =>
       stage !== 'handled' && id !== this.#handling && game !== ANY_GAME

@@ -15,8 +15,7 @@ export interface HandoverHost {
   readonly timer: TickTimer
   readonly keys: OutboxKeys
   origin(): string
-  /** `unknown`: the database has yet to show that it has an outbox. */
-  readiness(): 'ready' | 'away' | 'unknown' | 'never'
+  readiness(): 'ready' | 'away' | 'never'
   claim(): OutboxEffect['claim']
   /** The database has these rows. The room may have called their effects while the request was under way. */
   added(sent: Sending): void
@@ -59,13 +58,8 @@ export class OutboxHandover implements EffectHandover {
     return this.#host.readiness() !== 'never'
   }
 
-  get isUndecided(): boolean {
-    return this.#host.readiness() === 'unknown' && this.#effects.pending().length > 0
-  }
-
   forSave(): readonly OutboxEffect[] | undefined {
-    const readiness = this.#host.readiness()
-    if (readiness === 'unknown' || readiness === 'never') return undefined
+    if (!this.isPossible) return undefined
     // A world that cannot be packed begins its last save anew.
     this.cancel()
     return this.#begin('save', this.#effects.pending())

@@ -47,10 +47,8 @@ const RETRY_MS = 1_000
 const MIN_POLL_MS = 250
 const CLAIM_LIMIT = 64
 const MAX_RUNNING = 1_024
-/** The database has no outbox if this many first requests fail while others work. */
-const MAX_REFUSALS = 3
-/** Between two looks for an outbox that is missing. */
-const SLOW_POLL_MS = 60_000
+/** After a failed write, the outbox file takes no effects for this long. */
+const FILE_AWAY_MS = 60_000
 /** In a rolling deploy, the old server stops after the new one has started. So that looks again, at doubling intervals. */
 const LATE_LOOKS_MS = 300_000
 /** `room.effectsDone` gives up after this time. */
@@ -68,9 +66,9 @@ const FAILED_IN_ROOM = 'It has failed in its room. The log says why: look for "e
 const NEVER = Number.POSITIVE_INFINITY
 
 export class Outbox implements EffectOutbox {
-  #state: 'unknown' | 'available' | 'missing' | 'closed' = 'unknown'
+  #isClosed = false
   readonly #options: OutboxOptions
-  /** A failure here must not look like an outage: a database without the outbox's table refuses each request. */
+  /** A failure here is no outage: saves may still work. */
   readonly #database: Database
   readonly #keys = new OutboxKeys(() => this.#logTooManyKeys())
   readonly #clock = new DatabaseClock()
@@ -91,7 +89,6 @@ export class Outbox implements EffectOutbox {
   #keysRead = 0
   #keysReadMs = 0
   readonly #warmMs: number
-  #refusals = 0
   #notBeforeMs = Number.NEGATIVE_INFINITY
   #addedMs = Number.NEGATIVE_INFINITY
   #fileAwayUntilMs = Number.NEGATIVE_INFINITY
@@ -124,20 +121,8 @@ export class Outbox implements EffectOutbox {
     this.#wakeAt(this.#nowMs)
   }
 
-  /** True once the database has shown that it has an outbox. One without it would ignore the effects of a save. */
-  get isAvailable(): boolean {
-    return this.#state === 'available'
-  }
-
-  get isMissing(): boolean {
-    return this.#state === 'missing'
-  }
-
-  /** Also true while the database has yet to show whether it has an outbox. */
   get takesEffects(): boolean {
-    return (
-      this.#options.isDurable && this.#server !== undefined && this.#state !== 'missing' && this.#state !== 'closed'
-    )
+    return this.#options.isDurable && this.#server !== undefined && !this.#isClosed
   }
 
   /** Whether a server without players should stay up. */
@@ -177,11 +162,6 @@ export class Outbox implements EffectOutbox {
   }
 
   handoverOf(effects: EndedEffects): EffectHandover {
-    // A version without effects may have to finish a match that has some.
-    if (this.#state === 'unknown' && this.#dueMs.keys === NEVER && effects.pending().length > 0) {
-      this.#dueMs.keys = this.#nowMs
-      this.#work()
-    }
     return new OutboxHandover(effects, this.#handoverHost)
   }
 
@@ -210,7 +190,6 @@ export class Outbox implements EffectOutbox {
       origin: () => this.#origin,
       readiness: () => {
         if (!this.takesEffects) return 'never'
-        if (!this.isAvailable) return 'unknown'
         // What stays in ended rooms counts towards their bound.
         if (file !== undefined && (this.#own.size >= MAX_OWN || this.#nowMs < this.#fileAwayUntilMs)) return 'away'
         return database.problem === undefined ? 'ready' : 'away'
@@ -218,7 +197,7 @@ export class Outbox implements EffectOutbox {
       claim: () => this.#lease,
       added: (sent) => this.#added(sent),
       failed: () => {
-        this.#fileAwayUntilMs = this.#nowMs + SLOW_POLL_MS
+        this.#fileAwayUntilMs = this.#nowMs + FILE_AWAY_MS
         return file === undefined
       },
     }
@@ -244,7 +223,7 @@ export class Outbox implements EffectOutbox {
         if (server.dispatcher.all.has(effect)) server.dispatcher.replaceOlder(effect)
         effect.table.finish(effect)
       }
-      if (this.#state === 'closed') return
+      if (this.#isClosed) return
       this.#addedMs = nowMs
       this.#renewBy(sentMs + POLL_MS)
       for (const [effect, row] of rows) {
@@ -294,7 +273,7 @@ export class Outbox implements EffectOutbox {
   }
 
   hasKey(key: string): boolean {
-    return this.#awaitsKeys || (this.isAvailable && this.#keys.isActive(key))
+    return this.#awaitsKeys || this.#keys.isActive(key)
   }
 
   get #awaitsKeys(): boolean {
@@ -317,7 +296,7 @@ export class Outbox implements EffectOutbox {
 
   /** Waits until the server's own effects are delivered, at most until `untilMs`. The others stay in the outbox. */
   async close(untilMs: number): Promise<void> {
-    if (this.#state === 'closed') return
+    if (this.#isClosed) return
     const { timer, log, file = "the database's outbox" } = this.#options
     const waitWhile = async (isBusy: () => boolean, endMs: number) => {
       while (isBusy() && this.#nowMs < endMs) await new Promise<void>((go) => timer.wakeAt(this.#nowMs + 20, go))
@@ -332,7 +311,7 @@ export class Outbox implements EffectOutbox {
     this.#work()
     // A claim may be under way. Its rows would stay leased, and count as a crash.
     await waitWhile(() => isReporting() || this.#isAsking, this.#nowMs + LAST_REPORT_MS)
-    this.#state = 'closed'
+    this.#isClosed = true
     this.#cancelWake?.()
     const message = `the server stops, and leaves up to ${left} effects in ${file}. The next server delivers them, so do not apply them by hand.`
     if (left > 0) log({ level: 'warn', event: 'effects-left', message })
@@ -355,7 +334,7 @@ export class Outbox implements EffectOutbox {
     if (server === undefined || calls === undefined || this.#isWorking) return
     this.#isWorking = true
     try {
-      while (!this.#isAsking && this.#state !== 'closed' && this.#askNext(server, calls));
+      while (!this.#isAsking && !this.#isClosed && this.#askNext(server, calls));
     } finally {
       this.#isWorking = false
     }
@@ -365,16 +344,14 @@ export class Outbox implements EffectOutbox {
   #askNext(server: OutboxServer, calls: ClaimedRows): boolean {
     const [nowMs, due] = [this.#nowMs, this.#dueMs]
     if (nowMs >= due.poll) this.#poll(nowMs)
-    const steps: (readonly [atMs: number, ask: () => void])[] = [[due.keys, () => this.#readKeys(server)]]
-    if (this.isAvailable) {
+    const steps: (readonly [atMs: number, ask: () => void])[] = [
       // Outcomes come first, so that no claim gets an effect that is done.
-      steps.unshift([calls.hasOutcomes ? nowMs : calls.size > 0 ? due.renew : NEVER, () => this.#report(calls)])
-      steps.push(
-        [this.#keys.toReplace.size > 0 ? due.replace : NEVER, () => this.#replace()],
-        [due.hurry, () => this.#hurry(server)],
-        [calls.size < MAX_RUNNING ? Math.max(due.claim, calls.aloneUntilMs) : NEVER, () => this.#claim(server, calls)],
-      )
-    }
+      [calls.hasOutcomes ? nowMs : calls.size > 0 ? due.renew : NEVER, () => this.#report(calls)],
+      [due.keys, () => this.#readKeys(server)],
+      [this.#keys.toReplace.size > 0 ? due.replace : NEVER, () => this.#replace()],
+      [due.hurry, () => this.#hurry(server)],
+      [calls.size < MAX_RUNNING ? Math.max(due.claim, calls.aloneUntilMs) : NEVER, () => this.#claim(server, calls)],
+    ]
     const step = nowMs < this.#notBeforeMs ? undefined : steps.find(([atMs]) => atMs <= nowMs)
     if (step === undefined)
       this.#wakeAt(Math.max(this.#notBeforeMs, Math.min(due.poll, ...steps.map(([atMs]) => atMs))))
@@ -391,9 +368,8 @@ export class Outbox implements EffectOutbox {
     const { requests } = this.#options.database.counts
     const isAwake = requests > this.#seenRequests
     this.#seenRequests = requests
-    this.#dueMs.poll = nowMs + (this.#state === 'missing' ? SLOW_POLL_MS : POLL_MS)
+    this.#dueMs.poll = nowMs + POLL_MS
     if (isAwake) this.#dueMs.claim = nowMs
-    if (isAwake && this.#state === 'missing') this.#dueMs.keys = nowMs
     if (nowMs < this.#dueMs.lateLook) return
     const sinceMs = nowMs - this.#lateLooksFromMs
     this.#dueMs.lateLook = sinceMs < LATE_LOOKS_MS ? nowMs + sinceMs : NEVER
@@ -405,34 +381,21 @@ export class Outbox implements EffectOutbox {
     this.#database.ask(name, given, (answer) =>
       this.#whileWorking(() => {
         this.#isAsking = false
-        if (this.#state === 'closed') return
-        // An outage of the whole database, and a missing outbox, have their own lines.
-        const isStall = this.isAvailable && this.#options.database.problem === undefined
+        if (this.#isClosed) return
+        // An outage of the whole database has its own line.
+        const isStall = this.#options.database.problem === undefined
         if (answer.ok) this.#stalls.worked(name, this.#nowMs)
         else if (isStall) this.#stalls.failed(name, answer.problem, this.#nowMs)
         if (answer.ok) use(answer.result)
-        else this.#failed(answer.problem)
+        else this.#notBeforeMs = this.#nowMs + RETRY_MS
         this.#server?.dispatcher.recheck()
       }),
     )
   }
 
-  #failed(problem: string): void {
-    this.#notBeforeMs = this.#nowMs + RETRY_MS
-    if (this.isAvailable) return
-    if (this.#state === 'missing') this.#dueMs.keys = NEVER
-    this.#refusals = this.#options.database.problem === undefined ? this.#refusals + 1 : 0
-    if (this.#state === 'missing' || this.#refusals < MAX_REFUSALS) return
-    this.#state = 'missing'
-    if (this.#options.file !== undefined) return
-    const message = `the database has no outbox for this server: ${problem}. So the effects of an ended match wait in this process and in the match's copies, and answers do not wait for players who have left.`
-    this.#options.log({ level: 'warn', event: 'outbox-missing', message })
-  }
-
   #readKeys({ games }: OutboxServer): void {
     const [{ revision }, wanted] = [this.#keys, this.#keysWanted]
     this.#ask('keyedEffects', { games, origin: this.#origin, limit: MAX_KEYS }, (keys) => {
-      this.#state = 'available'
       this.#keys.read(keys, revision, wanted === this.#keysRead ? this.#nowMs : undefined)
       this.#keysRead = wanted
       this.#keysReadMs = this.#nowMs

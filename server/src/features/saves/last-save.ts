@@ -42,9 +42,7 @@ export class LastSave implements LastSaveControl {
     if (session.state !== 'ending') return
     // Until the room is accepted, its effects wait for this save instead.
     const runsEffects = session.world?.hasEffects === true && session.acceptedTick === undefined
-    // A new server knows whether this save can carry effects only once the database has answered it.
-    const waits = this.effects?.isUndecided() === true || (runsEffects && host.nowMs() < byMs)
-    if (waits) host.after(POLL_MS, () => this.start(byMs))
+    if (runsEffects && host.nowMs() < byMs) host.after(POLL_MS, () => this.start(byMs))
     else send()
   }
 

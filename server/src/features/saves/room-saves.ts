@@ -49,7 +49,6 @@ interface SessionParts {
   /** The saved fields of all games of the server that share the room's character. */
   allFields(): readonly SavedField[]
   readonly database: Store
-  readonly outbox: { readonly isMissing: boolean }
 }
 
 const LOST: CloseReason = {
@@ -93,7 +92,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
   constructor(
-    { run, loads, owned, deliveries, allFields, database, outbox }: SessionParts,
+    { run, loads, owned, deliveries, allFields, database }: SessionParts,
     parts: SavesParts,
     claims: WorldTakeoverRequests | undefined,
     home?: string,
@@ -133,7 +132,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         match.transaction.hasUnsavedChange ||= owner === 0 || rules.keepEntities === true
       }
     if (answers !== undefined && characters !== undefined)
-      answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database, outbox })
+      answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database })
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),

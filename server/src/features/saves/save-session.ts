@@ -252,8 +252,7 @@ export class SaveSession implements SaveStatus {
     if (this.#pending !== undefined || this.#dueMs === NEVER) return
     const nowMs = this.#host.nowMs()
     if (nowMs < this.#dueMs || (this.world !== undefined && nowMs < this.world.notBeforeMs)) return
-    // A new server knows whether a save can carry effects only once the database has answered it.
-    if (this.room.leaverEffects?.()?.isUndecided !== true) this.#begin(tick)
+    this.#begin(tick)
   }
 
   /** Call this with the newest tick that all standbys have. */

@@ -220,13 +220,13 @@ export class Saves {
     )
     const loads = new SaveRowLoader(run, this.#host)
     this.#runs.set(run, loads)
-    const { database, outbox } = this
+    const { database } = this
     const definition = parts.rules.character?.definition
     const allFields = () =>
       this.games.filter(({ rules }) => rules.character?.definition === definition).flatMap(savedFieldsOf)
     const deliveries = this.#readerFor(run, owned, deliveryNamesOf(parts.rules), parts.options.id)
     return new RoomSaves(
-      { run, loads, owned, deliveries, allFields, database, outbox },
+      { run, loads, owned, deliveries, allFields, database },
       parts,
       lasts ? this.worlds : undefined,
       home,

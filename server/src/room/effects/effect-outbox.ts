@@ -13,10 +13,8 @@ export interface EndedEffects {
 
 /** Moves `EndedEffects` into the outbox. */
 export interface EffectHandover {
-  /** False if the database has no outbox, or ends with this process. The room then keeps its effects. */
+  /** False if the database ends with this process. The room then keeps its effects. */
   readonly isPossible: boolean
-  /** True while there are effects, and the database has yet to show that it has an outbox. */
-  readonly isUndecided: boolean
   /** Call this when their save begins. Returns the rows that it must add, or undefined if it can add none. */
   forSave(): readonly OutboxEffect[] | undefined
   /** Call this when the database has confirmed that save. */
@@ -27,10 +25,10 @@ export interface EffectHandover {
   advance(committedTick: number): void
 }
 
-export type CarriedEffects = Pick<EffectHandover, 'forSave' | 'saved'> & { isUndecided(): boolean }
+export type CarriedEffects = Pick<EffectHandover, 'forSave' | 'saved'>
 
 export interface EffectOutbox {
-  /** False if the database has no outbox, or ends with this process. */
+  /** False if the database ends with this process. */
   readonly takesEffects: boolean
   /** The dispatcher's source for the rows that this process has claimed. */
   readonly claimed: object | undefined

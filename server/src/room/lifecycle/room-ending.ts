@@ -107,7 +107,6 @@ export class RoomEnding {
           return handover.forSave()
         },
         saved: () => handover.saved(),
-        isUndecided: () => handover.isUndecided,
       })
     this.advance()
   }
