@@ -1,6 +1,11 @@
 /** Stored databases meet a host's public roles, a second user, and a running backup. The grants are Supabase's defaults. */
+import { execFile } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
 import { afterAll, assert, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { findServer } from '../../scripts/install/servers.mjs'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
+import { migrateDatabase } from '../../server/src/database/migrate-database.ts'
 import { patient } from '../../server/test/cluster/tie-breaker/conformance.ts'
 import { open as openAuthority } from '../stores/open-for-test.ts'
 import { type PostgresProcess, startPostgres } from '../stores/postgres-process.ts'
@@ -46,6 +51,20 @@ async function newDatabase(dump?: Buffer) {
 }
 
 const villageOf = (release: string) => newDatabase(readStored(release, 'village.sql.gz'))
+
+async function migratedDatabase() {
+  const database = await newDatabase()
+  await migrateDatabase(database.owner, 'second')
+  return database
+}
+
+/** Runs the command that a refusal names, and returns its output. */
+async function followAdvice(refusal: string, ownerUrl: string): Promise<string> {
+  const [, command] = /"npx tickmesh (.*?)"/.exec(refusal) ?? assert.fail(`No command is named in: ${refusal}`)
+  const args = String(command).replace('URL', ownerUrl).split(' ')
+  const program = fileURLToPath(new URL('../../tickmesh/src/cli/main.ts', import.meta.url))
+  return (await promisify(execFile)(process.execPath, [...SOURCE_FLAGS, program, ...args])).stdout
+}
 
 describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () => {
   beforeAll(async () => {
@@ -116,21 +135,56 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     expect([(await accounts.history('ann')).data, (await sql(EDIT_TRIGGERS)).length]).toEqual([{ gold: 203 }, 3])
   })
 
-  it.each(['0.3.0', '0.7.0'])('a second user is refused until the owner has migrated %s', async (release) => {
-    const { owner, second, sql, openToPublic } = await villageOf(release)
-    await sql(`${GRANT_ALL}; GRANT SELECT ON tickmesh_saved TO analyst`)
-    await expect(connect(second)).rejects.toThrow('owns the tables')
-    await connect(owner)
-    // The outbox gets the grants of the older tables by itself. The tables that 0.3.0 lacks do not.
-    if (release === '0.3.0') {
-      await expect(connect(second)).rejects.toThrow('owns the tables')
+  it.each(['0.3.0', '0.7.0', 'none'])(
+    'a second user is refused, and works after the command that the refusal names (tables: %s)',
+    async (release) => {
+      const { owner, second, sql, openToPublic } = await (release === 'none' ? newDatabase() : villageOf(release))
       await sql(GRANT_ALL)
-      for (const table of ['earlier', 'decisions', 'seasons', 'record'])
-        await sql(`ALTER TABLE tickmesh_${table} DISABLE ROW LEVEL SECURITY`)
-    }
-    const { play, ask } = await connect(second)
-    expect([await play('ann', 0, {}), await ask('countEffects', null), await openToPublic()]).toEqual(['saved', [], []])
-    expect(await sql(`SELECT 1 WHERE has_table_privilege('analyst', 'tickmesh2_outbox', 'SELECT')`)).toEqual([])
+      if (release !== 'none') await sql('GRANT SELECT ON tickmesh_saved TO analyst')
+      const refusal = await serveQuarry({ database: second }, () => {}).then(() => 'It has started.', String)
+      expect(await followAdvice(refusal, owner)).toContain('up to date')
+      // The owner's next start must not lock the user out again.
+      await connect(owner)
+      const { play, ask } = await connect(second)
+      expect([await play('ann', 0, {}), await ask('countEffects', null)]).toEqual(['saved', []])
+      expect(await openToPublic()).toEqual([])
+      expect(await sql(`SELECT 1 WHERE has_table_privilege('analyst', 'tickmesh2_outbox', 'SELECT')`)).toEqual([])
+    },
+  )
+
+  it.each([
+    ['cannot migrate', () => villageOf('0.7.0'), GRANT_ALL],
+    ['lacks only the outbox', migratedDatabase, 'REVOKE ALL ON tickmesh2_outbox FROM second'],
+  ])(
+    'a server that starts during an outage, and then %s, admits nobody until the command has run',
+    async (_, make, rights) => {
+      const { owner, second, sql } = await make()
+      await sql(rights)
+      await postgres.kill()
+      const lines: { event: string; message: string }[] = []
+      const log = (line: (typeof lines)[number]) => void lines.push(line)
+      const { server, enter } = await serveQuarry({ database: second, logLevel: 'error', log }, () => {}).finally(
+        postgres.start,
+      )
+      onTestFinished(() => server.close())
+      const joining = enter('newcomer', 'hall')
+      const refusals = () => lines.filter(({ event }) => event === 'database-refused')
+      const refusal = await vi.waitUntil(() => refusals()[0], 30_000)
+      expect(await sql(`SELECT 1 FROM tickmesh_saved WHERE key LIKE '%newcomer'`)).toEqual([])
+      await followAdvice(refusal.message, owner)
+      const room = await joining
+      onTestFinished(() => room.leave())
+      expect([await room.request('look', {}), refusals().length]).toEqual([{ gold: 0 }, 1])
+    },
+  )
+
+  it("the command fails for a user that is no owner, and keeps an operator's own policies", async () => {
+    const { owner, second, sql } = await migratedDatabase()
+    await expect(migrateDatabase(second, 'analyst')).rejects.toThrow('must be owner')
+    await expect(migrateDatabase(owner, "no'body")).rejects.toThrow('does not exist')
+    await sql(`ALTER TABLE tickmesh_saved ENABLE ROW LEVEL SECURITY;
+      CREATE POLICY reading ON tickmesh_saved FOR SELECT USING (true)`)
+    await expect(migrateDatabase(owner, 'second')).rejects.toThrow('row-level security policies')
   })
 
   it('a user that may not call a procedure is refused', async () => {

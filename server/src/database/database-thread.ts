@@ -15,7 +15,7 @@ const warn = (message: string) => void parent.ask('warn', message)
 const end = () => setImmediate(() => process.exit())
 
 async function open(opening: Opening): Promise<Backend> {
-  if (isUrl(opening.where)) return (await import('./postgres-store.ts')).openPostgresStore(opening)
+  if (isUrl(opening.where)) return (await import('./postgres-store.ts')).openPostgresStore(opening, warn)
   return (await import('./sqlite-file.ts')).openSqliteFile(opening, warn)
 }
 

@@ -14,12 +14,12 @@ import { BATCH_PROCEDURE, PROCEDURES, SET_UP, SET_UP_MS } from './postgres-set-u
 import { TRANSACTIONS } from './sql-statements.ts'
 import { batchCallOf, type Call, callOf } from './stored-procedures.ts'
 import { CREATE_META, checkFormat, READ_FORMAT } from './table-schema.ts'
-import { type Backend, failure, type Opening, type Outcome, type Request } from './thread-messages.ts'
+import { type Backend, failure, type Opening, type Outcome, type Request, type Warn } from './thread-messages.ts'
 import { type Found, type Transaction, type Value, valuesOf } from './transaction.ts'
 
 const DEADLOCK = '40P01'
 const UNDEFINED_TABLE = '42P01'
-const GRANT = 'Connect as the user that owns the tables tickmesh*, or as a member of it, with CREATE on its schema.'
+const NOT_PERMITTED = '42501'
 const WAITS_FOR_BACKUP = 'a backup or another long query is reading the tables, so their migration waits for its end'
 /** A call that times out is undone. A sweep may have to delete large rows, and nothing waits for it. */
 const SWEEP_MS = 10_000
@@ -48,20 +48,34 @@ const TRY_WRITING = [
 
 type Postgres = Awaited<ReturnType<typeof postgresAt>>
 
-/** Throws if a setting is wrong. If PostgreSQL is away or a backup delays its migration, the server starts, and later requests set it up. */
-export async function openPostgresStore(opening: Opening): Promise<Backend> {
-  const { where, mustWrite, connections = DEFAULT_CONNECTIONS } = opening
-  const postgres = await connectionsTo(where, connections)
-  const store = new PostgresStore(postgres, connections)
+/**
+ * Throws if a setting is wrong. If PostgreSQL is away or a backup delays its migration, the server starts, but every
+ * request fails until the set-up has passed. `onRefused` gets what would have stopped the start.
+ */
+export async function openPostgresStore(opening: Opening, onRefused: Warn = () => {}): Promise<Backend> {
+  const { where, mustWrite = false, connections = DEFAULT_CONNECTIONS } = opening
+  const store = new PostgresStore(await connectionsTo(where, connections), connections, mustWrite, onRefused)
   try {
     await store.setUp()
-    if (mustWrite) await run(postgres, TRY_WRITING, ANSWER_MS)
   } catch (error) {
-    if (error instanceof MigrationDelay || (error instanceof RequestError && !error.isLasting)) return store
+    if (!isRefusal(error)) return store
     await store.close()
     throw error
   }
   return store
+}
+
+/** Whether a failed set-up needs an operator. */
+function isRefusal(error: unknown): boolean {
+  return error instanceof RequestError ? error.isLasting : !(error instanceof MigrationDelay)
+}
+
+/** Brings the tables and procedures up to date. */
+export async function migrate(postgres: Postgres): Promise<void> {
+  const { ms } = await run(postgres, [READ_EXTRA_MS], SET_UP_MS)
+  const { format, waitsForBackup } = await run(postgres, SET_UP, SET_UP_MS + Number(ms))
+  checkFormat(format)
+  if (waitsForBackup) throw new MigrationDelay(WAITS_FOR_BACKUP)
 }
 
 /** Throws if a server could not use the database now. Changes nothing. `isUnchecked`: `sslmode` turns off the check of another machine's certificate. */
@@ -82,10 +96,15 @@ export async function examinePostgres(url: string): Promise<{ readonly isUncheck
 class PostgresStore implements Backend {
   readonly #postgres: Postgres
   readonly #queue: ConnectionPoolQueue
+  readonly #mustWrite: boolean
+  readonly #onRefused: Warn
   #setUp: Promise<void> | undefined
+  #reportedRefusal: string | undefined
 
-  constructor(postgres: Postgres, connections: number) {
+  constructor(postgres: Postgres, connections: number, mustWrite: boolean, onRefused: Warn) {
     this.#postgres = postgres
+    this.#mustWrite = mustWrite
+    this.#onRefused = onRefused
     const host: QueueHost = {
       nowMs: () => performance.now(),
       connected: () => postgres.connections.connected,
@@ -103,18 +122,25 @@ class PostgresStore implements Backend {
   }
 
   setUp(): Promise<void> {
-    this.#setUp ??= this.#migrate().catch((error: unknown) => {
+    this.#setUp ??= this.#migrateAndCheck().catch((error: unknown) => {
       this.#setUp = undefined
       throw error
     })
     return this.#setUp
   }
 
-  async #migrate(): Promise<void> {
-    const { ms } = await run(this.#postgres, [READ_EXTRA_MS], SET_UP_MS)
-    const { format, waitsForBackup } = await run(this.#postgres, SET_UP, SET_UP_MS + Number(ms))
-    checkFormat(format)
-    if (waitsForBackup) throw new MigrationDelay(WAITS_FOR_BACKUP)
+  async #migrateAndCheck(): Promise<void> {
+    await migrate(this.#postgres)
+    if (this.#mustWrite) await run(this.#postgres, TRY_WRITING, ANSWER_MS)
+  }
+
+  #setUpFailed(error: unknown): never {
+    const { problem } = failure(error)
+    if (isRefusal(error) && problem !== this.#reportedRefusal) {
+      this.#reportedRefusal = problem
+      this.#onRefused(problem)
+    }
+    throw error
   }
 
   handle({ name, given }: Request, done: (outcome: Outcome) => void): void {
@@ -138,7 +164,7 @@ class PostgresStore implements Backend {
   }
 
   async #send(requests: readonly Queued[]): Promise<Outcome[]> {
-    await this.setUp()
+    await this.setUp().catch((error: unknown) => this.#setUpFailed(error))
     const calls = requests.map(({ name, given }) => {
       const procedure = PROCEDURES.get(name)
       if (procedure === undefined) throw new Error(`there is no operation "${name}"`)
@@ -195,8 +221,9 @@ export async function connectionsTo(url: string, kept = DEFAULT_CONNECTIONS): Pr
 }
 
 /** Adds the remedy to an error of `pg`. `signal` says whether the request's time was over. */
-export function explained(at: Postgres['at'], error: unknown, signal?: AbortSignal): Error {
-  return new RequestError(postgresProblem(at, error, signal ?? new AbortController().signal, GRANT), error)
+export function explained(at: Postgres['at'], error: unknown, signal?: AbortSignal, user = 'NAME'): Error {
+  const grant = `Run "npx tickmesh migrate-database --user ${user} --database URL", with the URL of the user that owns the tables tickmesh*, or may create them.`
+  return new RequestError(postgresProblem(at, error, signal ?? new AbortController().signal, grant), error)
 }
 
 /** Returns the first row of the last statement. */
@@ -211,7 +238,10 @@ export async function run(
   try {
     return (await connections.run(statements, patience.signal, values))?.rows[0]
   } catch (error) {
-    throw explained(at, error, patience.signal)
+    // Behind a pooler, the URL's user is not the role's name.
+    const whoAmI = () => connections.run(['SELECT current_user AS name'], patience.signal).catch(() => undefined)
+    const user = sqlStateOf(error) === NOT_PERMITTED ? (await whoAmI())?.rows[0]?.name : undefined
+    throw explained(at, error, patience.signal, user)
   } finally {
     clearTimeout(timer)
   }

@@ -7,6 +7,7 @@ import { Saves, type SavesOptions } from '../features/saves/saves.ts'
 import { roomsOfAccount } from '../host/list-rooms.ts'
 import type { RoomKeeper } from '../host/restart-persistence-api.ts'
 import type { RoomHost } from '../host/room-host.ts'
+import type { Log } from '../log/log-line.ts'
 import { accountOf } from '../store/account.ts'
 import { type AuditLog, SERVER_CODE } from '../store/audit-log.ts'
 import type { Requests } from '../store/database.ts'
@@ -21,7 +22,7 @@ import { databaseName, type PlaceOptions, serverDatabaseLocation } from './datab
 import { GuestVisits } from './guest-visits.ts'
 import { dialStore, openStore } from './open-store.ts'
 import { dailyPruning } from './prune-guests.ts'
-import { isUrl, type Warn } from './thread-messages.ts'
+import { isUrl } from './thread-messages.ts'
 
 export interface DatabaseOptions extends PlaceOptions {
   readonly cluster?: { readonly name?: string | undefined }
@@ -59,9 +60,7 @@ export async function openDatabase(
   parts: Omit<SavesOptions, 'store'>,
 ): Promise<ServerDatabase> {
   const { where, doubt } = serverDatabaseLocation(options)
-  const store = await storeOf(where, options, (message) =>
-    parts.log({ level: 'warn', event: 'database-not-wiped', message }),
-  )
+  const store = await storeOf(where, options, parts.log)
   const name = databaseName(where, options.supervisorFolder)
   parts.log({ level: 'info', event: 'database', message: `the game saves in ${name}.` })
   if (doubt !== undefined)
@@ -124,12 +123,17 @@ function bytesOf(file: string): number {
 async function storeOf(
   where: string,
   options: DatabaseOptions,
-  warn: Warn,
+  log: Log,
 ): Promise<Store & { readonly answered?: number; close?(): Promise<void> }> {
   const { cluster, shareDatabase, databaseConnections: connections } = options
   if (connections !== undefined && !(Number.isInteger(connections) && connections >= 2 && connections <= 100))
     throw new NetError('BAD_ARGUMENT', `databaseConnections is ${connections}.`, 'Use a whole number from 2 to 100.')
-  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true, connections })
+  const onRefused = (problem: string): void => {
+    const message = `the database is reachable now, but cannot be used, so nothing is saved, and players cannot join. ${problem}.`
+    log({ level: 'error', event: 'database-refused', message })
+  }
+  if (isUrl(where)) return openStore(where, { endsRuns: false, mustWrite: true, connections }, onRefused)
+  const warn = (message: string) => log({ level: 'warn', event: 'database-not-wiped', message })
   if (shareDatabase !== undefined) return dialStore(await shareDatabase(where))
   if (cluster !== undefined) throw clusterNeedsPostgres(where)
   if (where === 'memory') return options.devMatches?.memory ?? new MemoryStore(Date.now, operatorsInMemory)

@@ -21,7 +21,7 @@ export interface ParentCalls {
   readonly warn: Warn
 }
 
-/** Reports that a database works only in part. */
+/** Reports what an operator must fix: a file that cannot be wiped, or a refusal of PostgreSQL after the server's start. */
 export type Warn = (message: string) => void
 
 export interface Opening {

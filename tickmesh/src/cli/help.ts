@@ -1,6 +1,6 @@
 /** The text of `tickmesh help`. */
 
-const WITH_DATABASE = ['account', 'effects', 'forget-shard', 'undo', 'backup', 'restore']
+const WITH_DATABASE = ['account', 'effects', 'forget-shard', 'undo', 'backup', 'restore', 'migrate-database']
 const DATABASE_FLAG = `      [--database FILE|URL]                 selects the database for ${WITH_DATABASE.join(', ')} and move-database`
 
 const WITH_CONFIG = ['dev', 'check', 'synctest', 'diff', 'replay', 'deploy']
@@ -60,6 +60,7 @@ ${CONFIG_FLAG}
   tickmesh backup FILE                      copies the game's database into an SQLite file, even while the server runs
   tickmesh restore FILE [--replace]         replaces the game's database with a backup
       [--drop-matches]                      restores even if unfinished matches are then lost
+  tickmesh migrate-database [--user NAME]   updates PostgreSQL's tables as their owner, and gives the server's user its rights
   tickmesh move-database [FILE]             copies the game's SQLite file into an empty PostgreSQL database
 ${DATABASE_FLAG}
   tickmesh --version                        prints the version of Tickmesh

@@ -25,6 +25,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   backup: () => import('./backup.ts'),
   restore: () => import('./restore.ts'),
   'move-database': async () => ({ run: (await import('./restore.ts')).move }),
+  'migrate-database': () => import('./migrate-database.ts'),
   check: () => import('./check.ts'),
   synctest: () => import('./synctest.ts'),
   bench: () => import('./bench.ts'),
@@ -51,6 +52,7 @@ const TAKES_CONFIG = [
   'backup',
   'restore',
   'move-database',
+  'migrate-database',
 ]
 
 async function main([name = 'help', ...args]: readonly string[]): Promise<number> {

@@ -7,6 +7,7 @@ it.each([
   ['account', '--character'],
   ['effects', '--database'],
   ['backup', '--database'],
+  ['migrate-database', '--database'],
   ['move-database', '--database'],
 ])('the help of %s has %s, and no other command', (name, flag) => {
   expect(helpOf(name)).toContain(flag)
