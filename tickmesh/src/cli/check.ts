@@ -36,6 +36,8 @@ const UNCAUGHT = 'Catch the error. In the rules, await each promise, and use roo
 export async function run(args: readonly string[]): Promise<number> {
   const { values } = readArguments(args, { json: FLAG, seconds: TEXT, 'room-options': TEXT })
   const root = process.cwd()
+  // An error that is thrown deep inside Tickmesh must still have the game's line in its stack.
+  Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 40)
   const seconds = readCount(values.seconds, '--seconds', 15, 3_600)
   const roomOptions = readRoomOptions(values['room-options'])
   const late = new ProblemCollector()

@@ -13,6 +13,7 @@ import { type EntityState, entityStates } from './entity-state.ts'
 import { GameErrorCollector } from './game-error-collector.ts'
 import { InterruptibleConnection } from './interruptible-connection.ts'
 import { Lab } from './lab.ts'
+import { accountPartsOf, characterEditsOf } from './lab-accounts.ts'
 import { MultiRoomTestPlayer } from './multi-room-test-player.ts'
 import { loadRanking, type RankedTest, rosterOf } from './ranked-match-setup.ts'
 import { TestBot } from './test-bot.ts'
@@ -231,7 +232,7 @@ export class TestMatch<S extends Shape> implements Play {
    */
   async deliver<Data>(account: string, name: string, data: Data, options: DeliverOptions): Promise<DeliverResult> {
     checkOptions('accounts.deliver', options ?? {})
-    return deliver(this.#accountParts(), { ...options, account, name, data })
+    return deliver(accountPartsOf(this.#lab), { ...options, account, name, data })
   }
 
   /**
@@ -240,21 +241,10 @@ export class TestMatch<S extends Shape> implements Play {
    *     await match.change('ann', [{ path: 'gold', add: 100 }])
    */
   async change(account: string, changes: readonly CharacterChange[], options?: EditOptions): Promise<EditResult> {
-    const { games, ...parts } = this.#accountParts()
-    const { scheduler } = this.#lab
-    const { characterEdits } = await import('@tickmesh/server/database')
-    const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
-    const edits = characterEdits({ ...parts, timer, games: () => games, record: { async add() {} } }, 'test')
+    const edits = await characterEditsOf(this.#lab)
     const result = edits.change(account, changes, options)
     await this.#runUntilSettled(result)
     return result
-  }
-
-  #accountParts() {
-    const { saves } = this.#lab
-    if (saves === undefined) throw new Error('deliveries and edits go to a character. Give the rules a `character`.')
-    const { database, games } = saves
-    return { database, games, onDelivery: (key: string) => saves.notify(key, 'delivery') }
   }
 
   #runUntilSettled(work: Promise<unknown>): Promise<void> {

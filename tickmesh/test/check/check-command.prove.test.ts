@@ -111,3 +111,57 @@ it('tickmesh check fails at a captured Math.cos, and at a map that a restart emp
   ])
   expect(code).toBe(1)
 })
+
+/** Returns the findings as `CODE where line`, for a game with a character and these lines in its rules. */
+async function findingsOfRules(...lines: string[]): Promise<string[]> {
+  const project = new SampleProject(new URL('sharing-game', import.meta.url))
+  onTestFinished(() => project.remove())
+  const head = [
+    "import { defineCharacter, defineGame, defineRules, int, request } from 'tickmesh'",
+    'const toServer = { board: {}, sail: request({}) }, hero = defineCharacter({ initial: { gold: 5 } })',
+    "export const game = defineGame({ id: 'ferry', entities: { dot: { fields: { gold: int(0, 9) } } }, messages: { toServer } })",
+    'export const rules = defineRules(game, { character: hero,',
+  ]
+  project.write({ 'src/game.ts': [...head, ...lines, '})'].join('\n') })
+  const { problems } = JSON.parse((await tickmesh(project.folder, 'check', '--json', '--seconds', '9')).output)
+  return problems.flatMap(({ code, where, place }: Record<string, string>) =>
+    place === undefined ? [] : `${code} ${where} ${place.split(':', 2).join(':')}`,
+  )
+}
+
+it('tickmesh check names the lines of removed options', async () => {
+  const found = await findingsOfRules(
+    'readOnlyCopies: true,',
+    'upgrade: {',
+    'keepCopies: true },',
+    'messages: { board() {}, sail() {} }',
+  )
+  expect(found.filter((one) => one.startsWith('UNKNOWN_OPTION')).sort()).toEqual([
+    'UNKNOWN_OPTION defineRules.readOnlyCopies src/game.ts:5',
+    'UNKNOWN_OPTION defineRules.upgrade.keepCopies src/game.ts:7',
+  ])
+})
+
+it('tickmesh check names the line of a call that fails after its function has returned', async () => {
+  const toll = ['hero.change(player, (data) => void data.gold--)', "room.travel(player, { room: 'island' }) },"]
+  const found = await findingsOfRules(
+    'messages: { board(room, player) {',
+    ...toll,
+    'sail(room, player) {',
+    ...toll,
+    '}',
+  )
+  expect(found.sort()).toEqual([
+    'BAD_STATE rules.messages.board src/game.ts:7',
+    'BAD_STATE rules.messages.sail src/game.ts:10',
+  ])
+})
+
+it('tickmesh check names the hook that overwrites an edit', async () => {
+  const found = await findingsOfRules(
+    "onJoin: (room, player) => void room.spawn('dot', { owner: player.seat, gold: hero.of(player).gold }),",
+    'onLeave: (room, player) => hero.change(player, (data) => { data.gold = room.world.dot.ownedBy(player.seat).gold }),',
+    'messages: { board() {}, sail() {} }',
+  )
+  expect(found).toEqual(['EDIT_OVERWRITTEN rules.onLeave src/game.ts:6'])
+})

@@ -5,6 +5,7 @@ import type { Game, Shape } from '@tickmesh/shared'
 import { checkNamesOf, checkOptions } from '@tickmesh/shared/internal'
 import type { Bots } from '../../bots/define-bots.ts'
 import { withStandInEffects } from '../stand-in-effects.ts'
+import { findOverwrittenEdits } from './find-overwritten-edits.ts'
 import { findIdleBlockers } from './find-room-idle-blockers.ts'
 import { findServerVariable, findUnsentState } from './find-state-outside-world.ts'
 import { adviseOnDefinition, USES_DATE } from './lint-definition.ts'
@@ -117,6 +118,8 @@ export async function checkWithCopies(
     if (isCommand && !problemCollector.hasErrors) {
       const note = await findIdleBlockers({ game, rules, page: game, seed, id: 'idle', roomOptions: roomOptions[0] })
       if (note !== undefined) problemCollector.add(note)
+      const lost = rules.character && (await findOverwrittenEdits({ copies, seed, roomOptions: roomOptions[0] }))
+      if (lost !== undefined) problemCollector.add(lost)
     }
   } catch (error) {
     problemCollector.threw(where, error, { level: 'error', remedy: 'Fix the code that threw this error.' })

@@ -110,6 +110,8 @@ export type FindingCode =
   | 'IGNORED_VALUE'
   /** Attributes are close to their size limit. */
   | 'LIMIT_REACHED'
+  /** The rules wrote an old copy of a character over an operator's edit. Use [saved fields](docs/manual/characters.md#saved-fields). */
+  | 'EDIT_OVERWRITTEN'
   /** A note: nothing reads or changes the declared character. */
   | 'UNUSED_CHARACTER'
   /** `DATABASE_URL` or a similar variable offers PostgreSQL, so a server that gets it refuses to start. */

@@ -39,12 +39,15 @@ export function addLoggedProblem({ event, message, stack, error }: LogLine, prob
       remedy: 'Let it use only its arguments, and constants. Keep what changes in fields of the entity.',
     })
   if (stack === undefined || problemCollector.thrown.has(Object(error))) return
+  const [, call] = /^(?:the game's )?(\S+) threw an error, and was undone/.exec(message) ?? []
+  // The server fails some calls after their function has returned. If the stack lacks the game's line, `call` finds it.
+  if (call !== undefined && error !== undefined)
+    return problemCollector.threw(call, error, { level: 'error', remedy: '' })
   const [, code = 'ERROR', text = message] = /\b([A-Z]+_[A-Z_]+): (.*)$/s.exec(message) ?? []
-  const [, undone] = /^(?:the game's )?(\S+) threw an error, and was undone/.exec(message) ?? []
   problemCollector.add({
     level: 'error',
     code,
-    where: undone ?? PLACES[event] ?? 'match',
+    where: call ?? PLACES[event] ?? 'match',
     message: text,
     remedy: '',
     stack,

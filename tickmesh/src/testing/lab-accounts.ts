@@ -1,0 +1,18 @@
+/** The parts of `server.accounts` that a match in virtual time has. */
+import type { Shape } from '@tickmesh/shared'
+import type { Lab } from './lab.ts'
+
+export function accountPartsOf<S extends Shape>({ saves }: Lab<S>) {
+  if (saves === undefined) throw new Error('deliveries and edits go to a character. Give the rules a `character`.')
+  const { database, games } = saves
+  return { database, games, onDelivery: (key: string) => saves.notify(key, 'delivery') }
+}
+
+/** An edit settles only while the lab runs. */
+export async function characterEditsOf<S extends Shape>(lab: Lab<S>) {
+  const { games, ...parts } = accountPartsOf(lab)
+  const { scheduler } = lab
+  const { characterEdits } = await import('@tickmesh/server/database')
+  const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
+  return characterEdits({ ...parts, timer, games: () => games, record: { async add() {} } }, 'test')
+}
