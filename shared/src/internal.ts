@@ -142,8 +142,8 @@ export {
   STEP_RULES,
   writeRecord,
 } from './journal/format.ts'
-export { bestForm, formsOf } from './journal/former-rules/former-forms.ts'
 export { isSchemaOf, isVersionOf } from './journal/former-rules/former-schema.ts'
+export { bestVariant, variantsOf } from './journal/former-rules/former-variants.ts'
 export { gameAsRecorded } from './journal/former-rules/game-as-recorded.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
 export type { JournalNote } from './journal/journal-metadata.ts'

@@ -1,4 +1,4 @@
-/** The forms of fields that occur in many messages between shards. */
+/** The validators of fields that occur in many messages between shards. */
 import {
   is,
   isCount,
@@ -37,8 +37,8 @@ export function bytes(max: number): Validator<Uint8Array> {
 }
 
 /** Reads a message that names the sender's membership beside its body. Returns undefined if either is not valid. */
-export function readerWithMembership<Body extends object>(form: Validator<Body>) {
-  const readBody = readerOf(form)
+export function readerWithMembership<Body extends object>(validator: Validator<Body>) {
+  const readBody = readerOf(validator)
   const readMembershipId = readerOf(MEMBERSHIP_ID)
   return (value: unknown): ({ readonly view: MembershipId } & Body) | undefined => {
     const body = readBody(value)

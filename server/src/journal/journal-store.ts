@@ -41,10 +41,10 @@ export function isAmong(claims: readonly CopyClaim[], room: StoppedRoom): boolea
 
 /** Passes what the journals record to `chooseCopy`. */
 export function chooseJournal(...rooms: readonly (StoppedRoom | undefined)[]): StoppedRoom | undefined {
-  return chooseCopy(rooms.map((room) => room && { ...claimOf(room), form: formOf(room.journal), room }))?.room
+  return chooseCopy(rooms.map((room) => room && { ...claimOf(room), layout: layoutOf(room.journal), room }))?.room
 }
 
-function formOf({ keyframe, records }: StoredJournal): NonNullable<RecordedCopy['form']> {
+function layoutOf({ keyframe, records }: StoredJournal): NonNullable<RecordedCopy['layout']> {
   if (records.length > 0) return 'ticks'
   return keyframe.back === undefined ? 'keyframe' : 'keyframe-with-way-back'
 }

@@ -22,7 +22,7 @@ export interface StateDefinition<State = unknown, View = unknown> {
    */
   view?(state: Readonly<State>, player: Viewer | undefined): View
   /**
-   * Convert the state of an earlier version, oldest first. Each gets a copy, and returns the next form. Add functions
+   * Convert the state of an earlier version, oldest first. Each gets a copy, and returns the next version. Add functions
    * only at the end: a room remembers how many it has passed.
    *
    * The server compares only the top-level properties with `initial`, so it does not notice a deeper change that lacks a

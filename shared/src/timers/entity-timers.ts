@@ -1,4 +1,4 @@
-/** Converts the timers of one entity type between their stored forms, for sleep, interpolation and extrapolation. */
+/** Converts the timers of one entity type between their encodings, for sleep, interpolation and extrapolation. */
 import type { EntityTimers, TimerColumn } from '../fields/timer-hooks.ts'
 import { COLUMN_FLAGS, type CompiledEntity, FLAG_ASLEEP, HEADER_COUNTS, HEADER_TICK } from '../game/compiled-game.ts'
 import { FRACTION_ONE } from '../world/interpolation.ts'

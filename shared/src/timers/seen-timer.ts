@@ -1,5 +1,5 @@
 /**
- * The stored form of a timer whose end the game has seen: a *mark*. It says which of the two readers have seen the end,
+ * The encoding of a timer whose end the game has seen: a *mark*. It says which of the two readers have seen the end,
  * and which of them did so in the tick of the mark. So the mark is predicted, rolled back and copied with its entity.
  *
  * Marks lie just below the held times.
@@ -49,7 +49,7 @@ export function markSeen(stored: number, reader: TimerReader, tick: number): num
   return UNSEEN_END | ((seenBy(stored) | reader) << SEEN_SHIFT) | (seeing << SEEING_SHIFT) | (tick & TICK_MASK)
 }
 
-/** Returns an ended timer in a form that is valid in any tick. */
+/** Returns an ended timer in an encoding that is valid in any tick. */
 export function withoutTick(stored: number): number {
   return seenBy(stored) === BOTH ? 0 : UNSEEN_END | (seenBy(stored) << SEEN_SHIFT)
 }

@@ -1,10 +1,10 @@
 /**
- * The forms of a timer in a world's memory.
+ * The encodings of a timer in a world's memory.
  *
  * - 0: never started, or cancelled.
  * - An *end tick*, as an unsigned integer. It does not change while the timer runs, nor when it runs out.
  * - A *mark*, once `ranOut` has reported the end (seen-timer.ts).
- * - A *held* time left, from -1 to -2^30. It does not depend on the world's tick. A sleeping entity has this form. So do
+ * - A *held* time left, from -1 to -2^30. It does not depend on the world's tick. A sleeping entity has this encoding. So do
  *   drawn and rewound worlds, whose entities are of different moments.
  *
  * Times are in 256ths of a tick, like the fractions of interpolation.
@@ -43,7 +43,7 @@ export function ticksOf(seconds: number, tickRate: number): number {
   return seconds > 0 ? Math.max(1, Math.round(seconds * tickRate)) : 0
 }
 
-/** The stored form of a timer that has `ticks` whole ticks left after `tick`. */
+/** The encoding of a timer that has `ticks` whole ticks left after `tick`. */
 export function startedTimer(ticks: number, tick: number, isAsleep: boolean): number {
   if (ticks === 0) return 0
   return isAsleep ? heldTimer(ticks * FRACTION_ONE) : (tick + ticks) | 0

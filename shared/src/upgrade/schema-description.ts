@@ -163,17 +163,17 @@ const NAME = is((value): value is string => isText(value, 1_024))
 const COUNT = is(isCount)
 const NUMBER = is((value): value is number => Number.isFinite(value))
 const VALUE_KINDS = ['int', 'fixed', 'angle', 'bool', 'flags', 'enumeration', 'entityRef', 'float32', 'timer'] as const
-const VALUE_FORMS = {
+const VALUE_VALIDATORS = {
   kind: oneOf(...VALUE_KINDS),
   visibility: oneOf('public', 'owner', 'team', 'server'),
   ...{ rawMin: NUMBER, rawMax: NUMBER, step: NUMBER, initial: NUMBER },
   smooth: flag,
   names: listOf(NAME, MAX_ITEMS),
 }
-const VALUE = record<Omit<FieldDescription, 'max' | 'parts'>>(VALUE_FORMS)
+const VALUE = record<Omit<FieldDescription, 'max' | 'parts'>>(VALUE_VALIDATORS)
 export const FIELD = where(
   record<FieldDescription>({
-    ...VALUE_FORMS,
+    ...VALUE_VALIDATORS,
     kind: oneOf(...VALUE_KINDS, 'list', 'record', 'textField'),
     max: optional(is((value): value is number => isWhole(value, 1, MAX_LIST_NUMBERS))),
     parts: optional(listOf(record<NamedField>({ name: NAME, field: VALUE }), MAX_RECORD_FIELDS)),

@@ -64,7 +64,7 @@ export function sharedCode(bundler: Bundler, resolve: Resolve, root: string): (i
     }
   }
 
-  /** A game imports only the type of its state. But clients depend on the form of their views, so that file counts. */
+  /** A game imports only the type of its state. But clients depend on the shape of their views, so that file counts. */
   async function stateFiles(id: string, text: string): Promise<string[]> {
     const names = [...text.matchAll(IMPORT)].map(([, , imported = '']) => imported)
     const found = await Promise.all(names.map((one) => find(one, id).catch(() => [])))

@@ -8,14 +8,14 @@ export class SavedFieldStorage {
   readonly table: Table
   readonly fields: readonly SavedField[]
   /** Holds the values while the player has no entity. It is not in the world. */
-  readonly vault: View
+  readonly detached: View
   holder: View
   /** True if the holder must be checked again after the table is sorted, because `ownedBy` may then return another entity. */
   isUnsettled = false
   /** True if the values have moved since the world was settled. */
   hasMoved = false
-  /** True if the vault may have values that the character lacks. */
-  isNewInVault = false
+  /** True if the detached entity may have values that the character lacks. */
+  isDetachedNewer = false
   readonly #world: World
   readonly #transaction: Transaction
   /** For each of `fields`: its encoded value when `hasChanged` last ran, which the next call compares with. */
@@ -30,20 +30,20 @@ export class SavedFieldStorage {
     this.seat = seat
     this.fields = fields.filter(({ type }) => type === table.type)
     this.#raws = new Int32Array(this.fields.length)
-    this.vault = table.objects.makeDetached()
-    this.holder = this.vault
+    this.detached = table.objects.makeDetached()
+    this.holder = this.detached
   }
 
   /** Lets the open transaction restore all but the rows of entities, which the world restores. */
   keepForUndo(): void {
     if (this.#transaction.depth === 0) return
     this.#world.seal()
-    const { holder, isNewInVault, vault, fields } = this
+    const { holder, isDetachedNewer, detached, fields } = this
     const [raws, tick] = [this.#raws.slice(), this.#tick]
-    const inVault = fields.map(({ offset }) => rawOf(vault, offset))
+    const detachedRaws = fields.map(({ offset }) => rawOf(detached, offset))
     this.#transaction.onUndo(() => {
-      this.#hold(holder, inVault)
-      this.isNewInVault = isNewInVault
+      this.#hold(holder, detachedRaws)
+      this.isDetachedNewer = isDetachedNewer
       this.#raws.set(raws)
       this.#tick = tick
     })
@@ -59,15 +59,15 @@ export class SavedFieldStorage {
       const { offset } = fields[at] as SavedField
       next.ints[offset + next.row] = rawOf(holder, offset)
     }
-    if (next !== this.vault) table.places?.moved(next.row)
+    if (next !== this.detached) table.places?.moved(next.row)
     this.holder = next
     this.hasMoved = true
-    this.isNewInVault = next === this.vault
+    this.isDetachedNewer = next === this.detached
   }
 
   /** Resets the saved fields of an entity that stays in the world. */
   empty(entity: View): void {
-    if (!entity.alive || entity === this.vault) return
+    if (!entity.alive || entity === this.detached) return
     this.#beforeWrite(entity)
     for (const { offset, field } of this.fields) entity.ints[offset + entity.row] = field.initial
     this.table.places?.moved(entity.row)
@@ -91,7 +91,7 @@ export class SavedFieldStorage {
     return false
   }
 
-  /** Call this in each tick: it also keeps the vault's lists and strings from being recycled. */
+  /** Call this in each tick: it also keeps the detached entity's lists and strings from being recycled. */
   hasChanged(): boolean {
     let hasChanged = false
     this.#world.seal()
@@ -115,14 +115,15 @@ export class SavedFieldStorage {
     return field.timer !== undefined && this.#world.tick !== this.#tick && ticksUntilEnd(raw, this.#tick) > 0
   }
 
-  /** The world has gone back to a moment in which `holder` had the values. The vault goes back to the last `hasChanged`. */
+  /** The world has gone back to a moment in which `holder` had the values. The detached entity goes back to the last `hasChanged`. */
   rollBack(holder: View): void {
     this.#hold(holder, this.#raws)
   }
 
-  #hold(holder: View, inVault: ArrayLike<number>): void {
+  #hold(holder: View, detachedRaws: ArrayLike<number>): void {
     this.holder = holder
-    for (const [at, { offset }] of this.fields.entries()) this.vault.ints[offset + this.vault.row] = inVault[at] ?? 0
+    for (const [at, { offset }] of this.fields.entries())
+      this.detached.ints[offset + this.detached.row] = detachedRaws[at] ?? 0
   }
 }
 

@@ -111,7 +111,7 @@ export class SavedFieldSync {
   }
 
   beforeSteps(): void {
-    for (let seat = 1; seat < this.#owners.length; seat++) this.#refreshVaults(seat)
+    for (let seat = 1; seat < this.#owners.length; seat++) this.#refreshDetached(seat)
     this.#savedFieldTransfers.isInSteps = true
   }
 
@@ -123,20 +123,20 @@ export class SavedFieldSync {
   endTick(): void {
     this.#sim.settle()
     for (let seat = 1; seat < this.#owners.length; seat++) {
-      this.#refreshVaults(seat)
+      this.#refreshDetached(seat)
       if (!this.#hasChanged(seat)) continue
       this.#changedTicks[seat] = this.#sim.world.tick
       if (this.#owners[seat]?.mayWait() === false) this.refresh(seat)
     }
   }
 
-  /** A copy of the world lacks the vaults, so the character cannot wait for their values. */
-  #refreshVaults(seat: number): void {
+  /** A copy of the world lacks the detached entities, so the character cannot wait for their values. */
+  #refreshDetached(seat: number): void {
     const holdings = this.holdingsOf(seat)
     for (let n = 0; n < holdings.length; n++) {
       const holding = holdings[n] as SavedFieldStorage
-      if (holding.isNewInVault) this.refresh(seat)
-      holding.isNewInVault = false
+      if (holding.isDetachedNewer) this.refresh(seat)
+      holding.isDetachedNewer = false
     }
   }
 

@@ -114,17 +114,17 @@ export class SavedFieldTransfers implements WorldObserver {
     if (holding === undefined) return undefined
     holding.isUnsettled = true
     this.#isUnsettled = true
-    const { holder, vault } = holding
+    const { holder, detached } = holding
     const next = this.#holderFor(holding)
     if (next === holder) return undefined
     // Standbys and replays compute steps without characters, so they need the result of this tick.
-    if ((this.isInSteps || phase.isInSteps) && (holder.alive || next !== vault))
+    if ((this.isInSteps || phase.isInSteps) && (holder.alive || next !== detached))
       this.#match.sim.inputs.isRepeatable = false
     const observed = this.#observed.get(next)
     const isNew = observed?.kind === 'new' && observed.holding === holding
     const lostWrite = isNew ? holding.differing(next, observed.written) : undefined
     this.#observe(next, undefined)
-    if (holder !== vault && holder.alive) this.#observe(holder, { kind: 'former', holding })
+    if (holder !== detached && holder.alive) this.#observe(holder, { kind: 'former', holding })
     holding.moveTo(next)
     return lostWrite
   }
@@ -147,8 +147,8 @@ export class SavedFieldTransfers implements WorldObserver {
     entity.locked = observed === undefined ? Math.min(UNLOCKED, entity.world.viewsLocked) : OBSERVED
   }
 
-  #holderFor({ table, seat, vault }: SavedFieldStorage): View {
-    return (isPresent(this.#match.sim, seat) && table.ownedBy(seat)) || vault
+  #holderFor({ table, seat, detached }: SavedFieldStorage): View {
+    return (isPresent(this.#match.sim, seat) && table.ownedBy(seat)) || detached
   }
 
   #holdingOf({ type }: View, seat: number): SavedFieldStorage | undefined {

@@ -1,5 +1,5 @@
 /**
- * Sends the saves of one save session to the database, and chooses the form in which a large world is stored.
+ * Sends the saves of one save session to the database, and chooses how a large world is stored.
  *
  * - While its room runs, the world goes ahead of the save, as pieces. The save then only names them.
  * - The last save first tries the whole world, so a sleeping world has no patches. If that is slow, the same save also
@@ -125,12 +125,12 @@ export class SaveSender {
     })
   }
 
-  #save(attempt: Attempt, database: Store, form: Content, failed = () => this.#end(attempt, undefined)): void {
+  #save(attempt: Attempt, database: Store, stored: Content, failed = () => this.#end(attempt, undefined)): void {
     // Encoding and pieces take time, in which the lease may have ended.
     if (!this.#host.mayAct()) return this.#end(attempt, undefined)
-    const { bytes: _bytes, seats: _seats, ...content } = { ...attempt.world, ...form }
+    const { bytes: _bytes, seats: _seats, ...content } = { ...attempt.world, ...stored }
     const rows = attempt.save.rows.map((row) => (row === attempt.row ? { ...row, content } : row))
-    const accounts = (piecesOf(form) && this.#written?.accounts) ?? new Set(attempt.accounts)
+    const accounts = (piecesOf(stored) && this.#written?.accounts) ?? new Set(attempt.accounts)
     const seated = accounts.size > 0 && { seated: this.#erasures.seated(accounts) }
     database.ask('save', { ...attempt.save, rows, ...seated }, (answer) => {
       if (this.#attempt !== attempt) return

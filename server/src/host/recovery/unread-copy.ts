@@ -7,10 +7,10 @@ import {
   STREAM_INPUTS,
 } from '@tickmesh/shared/internal'
 import type { CopiedWorld, MatchCopy } from '../../features/saves/rows-of-copy.ts'
-import { formOfCopy } from '../../room/backup/form-of-copy.ts'
 import { descriptionIn, forOtherVersions, type StandbyHead, unpackHead } from '../../room/backup/keyframe-header.ts'
 import type { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
+import { variantOfCopy } from '../../room/backup/variant-of-copy.ts'
 import type { Keyframe, TickRecord } from '../../room/match/standby-stream.ts'
 import type { HostedGames } from '../hosted-games.ts'
 
@@ -60,9 +60,9 @@ export function openCopy({ source, stateTables, strikes = 0 }: UnreadCopy, games
       return replay(gameFromDescription(from))
     } catch (error) {
       if (hosted === undefined || strikes > MAX_STRIKES.replay) throw error
-      const form = formOfCopy(hosted.game, source.keyframe, source.records)
-      if (form === undefined) throw error
-      return replay(form)
+      const variant = variantOfCopy(hosted.game, source.keyframe, source.records)
+      if (variant === undefined) throw error
+      return replay(variant)
     }
   }
 

@@ -28,12 +28,12 @@ import { PRIVATE_STATE, rolledBack } from '../match/private-state.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
 import { forgetSaid, SESSIONS } from '../players/session-state.ts'
 import { asideAtTickRate, convertTickRate } from './convert-tick-rate.ts'
-import { formOfCopy } from './form-of-copy.ts'
 import { descriptionIn, packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
 import { packNotes } from './state-change-codec.ts'
 import { upgradeLevel } from './upgrade-level.ts'
 import { asideOf, keepAside, upgradeCalls } from './upgrade-timers-and-effects.ts'
+import { variantOfCopy } from './variant-of-copy.ts'
 
 /** The version to which a room moves on. */
 export interface NextVersion {
@@ -78,7 +78,7 @@ export interface Upgrader {
   readonly isAllowed: boolean
   /** Whether the rules let this copy move on, or need not, because it is of this version. */
   allows(keyframe: Keyframe): boolean
-  /** Whether a stored copy of a room must be converted: it is of another version, or a former form has computed its `records`. */
+  /** Whether a stored copy of a room must be converted: it is of another version, or a former variant has computed its `records`. */
   isNeeded(keyframe: Keyframe, records?: readonly TickRecord[]): boolean
   /**
    * The head of another version's keyframe must have the description of its game. `records` are the ticks after it. Throws UpgradeRefusal if
@@ -122,7 +122,7 @@ export function upgraderOf(next: NextVersion): Upgrader {
     isAllowed: allowsUpgrade(next),
     allows: (keyframe) => allowsUpgrade(next) || !isOfOtherVersion(next.game, keyframe),
     isNeeded: (keyframe, records = []) =>
-      isOfOtherVersion(next.game, keyframe) || formOfCopy(next.game, keyframe, records)?.former !== undefined,
+      isOfOtherVersion(next.game, keyframe) || variantOfCopy(next.game, keyframe, records)?.former !== undefined,
     upgrade(keyframe, records = []) {
       if (HAS_SHARDS) return upgradeRoom(next, keyframe, records)
       throw new UpgradeRefusal('a server in the browser cannot resume matches of other versions')
@@ -154,7 +154,7 @@ export interface Origin {
   readonly level?: Uint8Array | undefined
   /** True for a saved world. That of a running room lasts if its head says so. */
   readonly isSaved?: boolean
-  /** True for a match of this version that a former form has computed. It needs no permission, and no function of the rules. */
+  /** True for a match of this version that a former variant has computed. It needs no permission, and no function of the rules. */
   readonly isFormer?: boolean
   /** The tick after which the room goes on, if not that of the copy. */
   readonly tick?: number
@@ -174,17 +174,17 @@ export function originOf(game: CompiledGame, keyframe: MovingRoom): Origin {
 
 function upgradeRoom(next: NextVersion, keyframe: MovingRoom, records: readonly TickRecord[]): RoomReplica {
   // A journal of 0.8.0 or earlier has inputs. With the same schema, the new steps can compute their ticks.
-  const form = formOfCopy(next.game, keyframe, records)
-  const usesNewSteps = records.length > 0 && form !== undefined
+  const variant = variantOfCopy(next.game, keyframe, records)
+  const usesNewSteps = records.length > 0 && variant !== undefined
   const origin: Origin =
-    form?.former && !isOfOtherVersion(next.game, keyframe)
-      ? { from: describeGame(form), level: keyframe.level, isFormer: true }
+    variant?.former && !isOfOtherVersion(next.game, keyframe)
+      ? { from: describeGame(variant), level: keyframe.level, isFormer: true }
       : originOf(next.game, keyframe)
   const { from } = origin
   const own = origin.isFormer ? {} : functionsOf(next.rules)
   const level = usesNewSteps && runToCompletion(upgradeLevel(keyframe.level, from.build, next.game, own))?.bytes
   const old = new RoomReplica(
-    usesNewSteps ? form : gameFromDescription(from),
+    usesNewSteps ? variant : gameFromDescription(from),
     { ...keyframe, ...(level && { level }) },
     NO_CLOCK,
   )

@@ -1,6 +1,6 @@
 /**
  * Sends a client the public inputs of other players that it has asked for, because the steps that it predicts read them.
- * They travel beside the snapshots, whose form is part of a game's version.
+ * They travel beside the snapshots, whose layout is part of a game's version.
  */
 import {
   ByteWriter,

@@ -1,4 +1,4 @@
-/** The forms of the values that several kinds of notes have. */
+/** The validators of the values that several kinds of notes have. */
 import { is, isCount, isText, type Validator } from '@tickmesh/shared/internal'
 
 const MAX_TEXT = 4_096

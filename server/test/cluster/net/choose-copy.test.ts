@@ -15,12 +15,12 @@ const about = packHead({ game: 'dens', build: '', created: {}, ...SIZES })
 const at = (k: number, tick: number, view = 1, generation = 1) => ({ epoch: { generation, view, k }, tick })
 const BOTH = ['den.journal', 'den.level']
 
-it('copies rank by epoch, source, tick and form, and the first of equal ones wins', () => {
+it('copies rank by epoch, source, tick and layout, and the first of equal ones wins', () => {
   const rising: RecordedCopy[] = [
     { ...at(1, 99), source: 'unfinished-migration' },
     at(1, 50),
-    { ...at(1, 50), form: 'keyframe' },
-    { ...at(1, 50), form: 'keyframe-with-way-back' },
+    { ...at(1, 50), layout: 'keyframe' },
+    { ...at(1, 50), layout: 'keyframe-with-way-back' },
     at(1, 51),
     { ...at(1, 49), source: 'standby' },
     { ...at(1, 48), source: 'journal-of-every-tick' },

@@ -3,7 +3,7 @@ import { HEADER_COUNTS } from '../../game/compiled-game.ts'
 import { markSeen, STEPS } from '../../timers/seen-timer.ts'
 import type { World } from '../../world/world.ts'
 
-/** Returns a timer of `world` in today's form. `onTick` has yet to see an end in the world's own tick. */
+/** Returns a timer of `world` in today's encoding. `onTick` has yet to see an end in the world's own tick. */
 export function withEndMarked(stored: number, { tick, instantEndsUntil }: World): number {
   if (instantEndsUntil === undefined || stored <= 0 || stored > tick) return stored
   return stored === tick ? markSeen(stored, STEPS, tick) : 0

@@ -1,18 +1,20 @@
-/** Finds the form of a game with which to replay a recording. */
+/** Finds the variant of a game with which to replay a recording. */
 import { stopShowingFields } from '../../fields/enumerable-fields.ts'
 import type { CompiledGame } from '../../game/compiled-game.ts'
 import { World } from '../../world/world.ts'
 import { VERSION_WITHOUT_IDLE } from '../format.ts'
 import { type Journal, recordAt, versionOf } from '../open-journal.ts'
 import { Replica } from '../replica.ts'
-import { bestForm, formsOf } from './former-forms.ts'
+import { bestVariant, variantsOf } from './former-variants.ts'
 
 const found = new WeakMap<Journal, CompiledGame>()
 
 /** For a file of 0.8.0 or earlier, the first call may compute the whole match, up to five times. */
 export function gameAsRecorded(journal: Journal): CompiledGame {
-  const forms = () => formsOf(journal.game, journal.head).map((form) => withEntitiesAsRecorded(journal, form))
-  const game = found.get(journal) ?? bestForm(forms(), (form) => firstWrongTick(journal, form)) ?? journal.game
+  const variants = () =>
+    variantsOf(journal.game, journal.head).map((variant) => withEntitiesAsRecorded(journal, variant))
+  const game =
+    found.get(journal) ?? bestVariant(variants(), (variant) => firstWrongTick(journal, variant)) ?? journal.game
   found.set(journal, game)
   return game
 }
@@ -25,23 +27,23 @@ export function hidesFields({ game, bytes, head }: Journal): boolean {
   return versionOf(bytes) <= VERSION_WITHOUT_IDLE && !('epoch' in head) && game.blocks === undefined
 }
 
-function withEntitiesAsRecorded(journal: Journal, form: CompiledGame): CompiledGame {
-  if (!hidesFields(journal)) return form
-  // Each game object has classes of its own, so `form` stays as it is.
-  const world = new World({ ...form })
+function withEntitiesAsRecorded(journal: Journal, variant: CompiledGame): CompiledGame {
+  if (!hidesFields(journal)) return variant
+  // Each game object has classes of its own, so `variant` stays as it is.
+  const world = new World({ ...variant })
   for (const view of [world.inputView(0), world.heldView(0), ...world.tables.map((table) => table.viewAt(0))])
     stopShowingFields(view)
   return world.game
 }
 
-function firstWrongTick(journal: Journal, form: CompiledGame): number | undefined {
-  const replica = new Replica(form, journal.head)
+function firstWrongTick(journal: Journal, variant: CompiledGame): number | undefined {
+  const replica = new Replica(variant, journal.head)
   replica.sim.world.level = journal.level
   try {
     for (const keyframe of journal.keyframes.slice(0, 1)) replica.load(recordAt(journal, keyframe))
     return journal.ticks.find((place) => !replica.apply(recordAt(journal, place)))?.tick
   } catch {
-    // The replay itself reports the error, if this form is the best.
+    // The replay itself reports the error, if this variant is the best.
     return replica.tick + 1
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Releases up to 0.8.0 computed a tick by one of five editions, and their files do not say by which. Edition 5 is the game
  * itself, except for the ends of timers (former-timer-ends.ts). This compiles its definition as the other four did, into
- * its *former forms*. They only replay files: no room runs one.
+ * its *former variants*. They only replay files: no room runs one.
  */
 import type { AttachmentSystem } from '../../attachments/attachment-system.ts'
 import { compileGame } from '../../definition/compile.ts'
@@ -38,39 +38,40 @@ interface FileHead {
   readonly stepRules?: number | undefined
 }
 
-/** Returns the forms of `game` that can have written the file, today's first. There is none if the schema is another. */
-export function formsOf(game: CompiledGame, { schema, stepRules = FORMER_STEP_RULES }: FileHead): CompiledGame[] {
-  const forms = stepRules === FORMER_STEP_RULES && isSchemaOf(game, schema) ? [game, ...formerFormsOf(game)] : [game]
-  return forms.filter(({ schemaHash }) => schemaHash === schema)
+/** Returns the variants of `game` that can have written the file, today's first. There is none if the schema is another. */
+export function variantsOf(game: CompiledGame, { schema, stepRules = FORMER_STEP_RULES }: FileHead): CompiledGame[] {
+  const variants =
+    stepRules === FORMER_STEP_RULES && isSchemaOf(game, schema) ? [game, ...formerVariantsOf(game)] : [game]
+  return variants.filter(({ schemaHash }) => schemaHash === schema)
 }
 
 /**
- * Returns the form that has computed a file's ticks, each of which has a hash: the first that gets all right, or else the
+ * Returns the variant that has computed a file's ticks, each of which has a hash: the first that gets all right, or else the
  * one that gets furthest. `firstWrongTick` returns undefined if all are right.
  */
-export function bestForm(
-  forms: readonly CompiledGame[],
-  firstWrongTick: (form: CompiledGame) => number | undefined,
+export function bestVariant(
+  variants: readonly CompiledGame[],
+  firstWrongTick: (variant: CompiledGame) => number | undefined,
 ): CompiledGame | undefined {
-  let [best] = forms
+  let [best] = variants
   let furthest = -1
-  for (const form of forms.length > 1 ? forms : []) {
-    const tick = firstWrongTick(form)
-    if (tick === undefined) return form
-    if (tick > furthest) [best, furthest] = [form, tick]
+  for (const variant of variants.length > 1 ? variants : []) {
+    const tick = firstWrongTick(variant)
+    if (tick === undefined) return variant
+    if (tick > furthest) [best, furthest] = [variant, tick]
   }
   return best
 }
 
-function formerFormsOf(game: CompiledGame): readonly CompiledGame[] {
+function formerVariantsOf(game: CompiledGame): readonly CompiledGame[] {
   const definition = game.definition as UntypedDefinition | undefined
   if (definition === undefined) return []
-  const forms = compiled.get(game) ?? NEWEST_FIRST.flatMap((edition) => compileForm(definition, edition) ?? [])
-  compiled.set(game, forms)
-  return forms
+  const variants = compiled.get(game) ?? NEWEST_FIRST.flatMap((edition) => compileVariant(definition, edition) ?? [])
+  compiled.set(game, variants)
+  return variants
 }
 
-function compileForm(definition: UntypedDefinition, edition: Edition): CompiledGame | undefined {
+function compileVariant(definition: UntypedDefinition, edition: Edition): CompiledGame | undefined {
   const entities = mapValues(definition.entities, (entity) => formerEntity(entity, edition))
   try {
     return withFormerSchema(compileGame(changed(definition, { entities }), edition))
