@@ -50,7 +50,7 @@ function trainGame(build = 'one') {
 async function train(length: number) {
   const match = testMatch(trainGame(), {})
   await match.join()
-  const cars = Array.from({ length }, (_, n) => match.room.spawn('car', { x: n }))
+  const cars = Array.from({ length }, (_, n) => match.room.call(() => match.room.spawn('car', { x: n })))
   return { match, cars }
 }
 
@@ -58,9 +58,11 @@ describe('a child', () => {
   it('moves with a chain of parents in the same tick, steps after them, and adds its own way', async () => {
     const { match, cars } = await train(3)
     const [last, middle, first] = cars
-    Object.assign(last, { on: middle.id, vx: 5 })
-    middle.on = first.id
-    first.vx = 20
+    match.room.call(() => {
+      Object.assign(last, { on: middle.id, vx: 5 })
+      middle.on = first.id
+      first.vx = 20
+    })
     await match.run(1_000)
     const way = first.x - 2
     expect(way).toBeGreaterThan(15)
@@ -69,8 +71,8 @@ describe('a child', () => {
 
   it('with coarser fields does not drift', async () => {
     const { match, cars } = await train(1)
-    cars[0].vx = 1
-    const flag = match.room.spawn('flag', { on: cars[0].id })
+    match.room.call(() => (cars[0].vx = 1))
+    const flag = match.room.call(() => match.room.spawn('flag', { on: cars[0].id }))
     await match.run(5_000)
     expect(Math.abs(flag.x - cars[0].x)).toBeLessThanOrEqual(1 / 8)
   })
@@ -78,10 +80,12 @@ describe('a child', () => {
   it('is teleported and turned with its parent, unless the same code has placed it', async () => {
     const { match, cars } = await train(3)
     const [parent, child, placed] = cars
-    child.on = placed.on = parent.id
+    match.room.call(() => (child.on = placed.on = parent.id))
     await match.run(100)
-    Object.assign(parent, { x: 100, heading: Math.PI / 2 }).teleported()
-    placed.x = 7
+    match.room.call(() => {
+      Object.assign(parent, { x: 100, heading: Math.PI / 2 }).teleported()
+      placed.x = 7
+    })
     await match.run(100)
     expect([child.x, child.y, child.heading, placed.x]).toEqual([100, 1, parent.heading, 7])
     const { type } = match.room.world.car
@@ -90,9 +94,11 @@ describe('a child', () => {
 
   it('is teleported only once if the same code teleports it and its parent', async () => {
     const { match, cars } = await train(2)
-    cars[1].on = cars[0].id
+    match.room.call(() => (cars[1].on = cars[0].id))
     await match.run(100)
-    for (const car of cars) car.teleported()
+    match.room.call(() => {
+      for (const car of cars) car.teleported()
+    })
     await match.run(100)
     const [ofParent, ofChild] = cars.map(({ ints, row }) => teleportsOf(match.room.world.car.type, ints, row))
     expect(ofChild).toBe(ofParent)
@@ -100,35 +106,39 @@ describe('a child', () => {
 
   it('without `turns` keeps its offset when its parent turns', async () => {
     const { match, cars } = await train(1)
-    const flag = match.room.spawn('flag', { x: 3, on: cars[0].id })
+    const flag = match.room.call(() => match.room.spawn('flag', { x: 3, on: cars[0].id }))
     await match.run(100)
-    Object.assign(cars[0], { x: 10, heading: Math.PI / 2 })
+    match.room.call(() => Object.assign(cars[0], { x: 10, heading: Math.PI / 2 }))
     await match.run(100)
     expect([flag.x, flag.y]).toEqual([13, 0])
   })
 
   it('does not follow a parent that the rules move as they detach it', async () => {
     const { match, cars } = await train(2)
-    cars[1].on = cars[0].id
+    match.room.call(() => (cars[1].on = cars[0].id))
     await match.run(100)
-    cars[1].on = NO_ENTITY
-    cars[0].x = 50
+    match.room.call(() => {
+      cars[1].on = NO_ENTITY
+      cars[0].x = 50
+    })
     await match.run(100)
     expect(cars[1].x).toBe(1)
   })
 
   it('stays where it is when its parent is despawned, and its field is cleared', async () => {
     const { match, cars } = await train(2)
-    cars[1].on = cars[0].id
+    match.room.call(() => (cars[1].on = cars[0].id))
     await match.run(100)
-    match.room.despawn(cars[0])
+    match.room.call(() => match.room.despawn(cars[0]))
     await match.run(100)
     expect([cars[1].on, cars[1].x, cars[1].alive]).toEqual([NO_ENTITY, 1, true])
   })
 
   it.each([1, 2, 5])('in a cycle of %i becomes the root if it has the lowest id', async (length) => {
     const { match, cars } = await train(length)
-    for (const [n, car] of cars.entries()) car.on = cars[(n + 1) % length].id
+    match.room.call(() => {
+      for (const [n, car] of cars.entries()) car.on = cars[(n + 1) % length].id
+    })
     await match.run(100)
     expect(cars.map(({ on }) => on !== NO_ENTITY)).toEqual(cars.map((_, n) => n > 0))
   })
@@ -136,13 +146,15 @@ describe('a child', () => {
   it('steers its parent if it is the first of several that want to', async () => {
     const match = testMatch(trainGame(), {})
     const players = [await match.join(), await match.join()]
-    const boat = match.room.spawn('boat')
-    const [first] = players.map(({ seat }) => match.room.spawn('seat', { owner: seat, in: boat.id }))
+    const boat = match.room.call(() => match.room.spawn('boat'))
+    const [first] = players.map(({ seat }) =>
+      match.room.call(() => match.room.spawn('seat', { owner: seat, in: boat.id })),
+    )
     players[0].hold({ move: { x: 1, y: 0 } })
     players[1].hold({ move: { x: -1, y: 0 } })
     await match.run(1_000)
     expect(boat.x).toBeGreaterThan(0.5)
-    first.in = NO_ENTITY
+    match.room.call(() => (first.in = NO_ENTITY))
     await match.run(2_000)
     expect(boat.x).toBeLessThan(-0.5)
   })
@@ -161,8 +173,10 @@ describe('a crate that a truck carries 20 units in a tick', () => {
     const game = defineGame({ id: 'haul', tickRate: 20, input: {}, entities })
     const match = testMatch(game, {})
     await match.join()
-    for (let n = 0; n < 10; n++) match.room.spawn('crate', { x: 5 * n, y: 50 })
-    const carried = match.room.spawn('crate', { on: match.room.spawn('truck').id })
+    match.room.call(() => {
+      for (let n = 0; n < 10; n++) match.room.spawn('crate', { x: 5 * n, y: 50 })
+    })
+    const carried = match.room.call(() => match.room.spawn('crate', { on: match.room.spawn('truck').id }))
     await match.run(500)
     return carried
   }
@@ -223,7 +237,7 @@ it('a recording of grabs, rides, shots and a teleport replays', async () => {
   ann.hold({ move: { x: 1, y: 0.5 } })
   for (const name of ['grab', 'drive', 'shoot', 'hurl', 'grab', 'leave']) {
     ann.press(name)
-    Object.assign(match.room.world.van.at(0), { y: 9 }).teleported()
+    match.room.call(() => Object.assign(match.room.world.van.at(0), { y: 9 }).teleported())
     await match.run(300)
   }
   const xsOf = ({ pot, cook, van }) => [...pot, ...cook, ...van].map(({ x }) => x)

@@ -181,12 +181,12 @@ it('a correction slides a hero along its lift, and a teleport does not', async (
   const { lab, room, screens } = await playLifts(liftsGame('own'), 100)
   const hero = room.world.hero.ownedBy(1)
   const longestStep = async () => {
-    hero.x += 100
+    room.call(() => (hero.x += 100))
     await lab.run(700)
     return Math.max(...stepsOf(screens.hopper.map(({ across }) => across)))
   }
   expect(await longestStep()).toBeLessThan(25)
-  hero.teleported()
+  room.call(() => hero.teleported())
   expect(await longestStep()).toBeGreaterThan(99)
 })
 

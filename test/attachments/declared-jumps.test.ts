@@ -58,7 +58,7 @@ async function shiftsInFlight(setup): Promise<number[]> {
   await lab.join({ path: { rttMs: 100 } })
   await lab.run(500)
   const [room] = rooms
-  room.world.flyer.at(0).on = NO_ENTITY
+  room.call(() => (room.world.flyer.at(0).on = NO_ENTITY))
   const frames = []
   ann.onFrame(({ flyer }, { viewTick }) => void frames.push({ x: flyer.at(0).x, viewTick }))
   await lab.run(1_100)

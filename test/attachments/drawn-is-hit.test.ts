@@ -63,7 +63,7 @@ async function play(range: Range) {
     await lab.run(71)
   }
   await lab.run(300)
-  lab.host.rooms.get('main').close()
+  room.call(() => lab.host.rooms.get('main').close())
   await lab.run(100)
   isPlaying = false
   return { game, shots, truth, recording: Buffer.concat(parts) }

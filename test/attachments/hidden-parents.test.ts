@@ -56,18 +56,18 @@ describe('a teammate that is visible only for its teamOnly field', () => {
 
   it.each([false, true])('reveals neither its parent nor its siblings (secret parent: %s)', async (isSecret) => {
     const { room, mate, seen } = await scouts()
-    const van = room.spawn('thing', { x: 300, isSecret })
-    const cargo = room.spawn('thing', { x: 300, parent: van.id })
-    const bag = room.spawn('thing', { x: 300, parent: mate.id })
-    mate.parent = van.id
+    const van = room.call(() => room.spawn('thing', { x: 300, isSecret }))
+    const cargo = room.call(() => room.spawn('thing', { x: 300, parent: van.id }))
+    const bag = room.call(() => room.spawn('thing', { x: 300, parent: mate.id }))
+    room.call(() => (mate.parent = van.id))
     expect(await seen(mate, bag, van, cargo)).toEqual([true, true, false, false])
   })
 })
 
 it('a sticky bomb reveals a hidden enemy to its owner, but not once it is unowned', async () => {
   const { room, ann, enemy, seen } = await scouts()
-  const bomb = room.spawn('thing', { owner: ann.owner, parent: enemy.id })
+  const bomb = room.call(() => room.spawn('thing', { owner: ann.owner, parent: enemy.id }))
   expect(await seen(bomb, enemy)).toEqual([true, true])
-  bomb.owner = 0
+  room.call(() => (bomb.owner = 0))
   expect(await seen(bomb, enemy)).toEqual([false, false])
 })

@@ -90,8 +90,10 @@ export async function playLifts(game, rttMs: number, ofClients = {}) {
     spectator: await join({ spectateMs: 0 }),
   }
   const [room] = rooms
-  room.players.get(3).watch(room.players.get(2))
-  room.players.get(4).watch(room.players.get(1), { msAgo: 200 })
+  room.call(() => {
+    room.players.get(3).watch(room.players.get(2))
+    room.players.get(4).watch(room.players.get(1), { msAgo: 200 })
+  })
   await lab.run(1_500)
   const screens = { hopper: [], rival: [], killCam: [], ownCam: [], spectator: [] }
   for (const name in clients)

@@ -266,7 +266,7 @@ describe('a platformRef', () => {
     const room = lab.host.rooms.get('main')
     const monster = room.world.monster.at(0)
     const across = monster.x - platformAt(ferry, room.tick / 60).x
-    monster.vy = jump
+    room.call(() => (monster.vy = jump))
     await lab.run(700)
     const drawn = last
     ann.press('shoot')
@@ -300,13 +300,13 @@ describe('a platformRef', () => {
     const monster = match.room.world.monster.at(0)
     const state = () => [monster.on, monster.grounded]
     expect(state()).toEqual([2, true])
-    Object.assign(monster, { vy: 4, vz: 10 })
+    match.room.call(() => Object.assign(monster, { vy: 4, vz: 10 }))
     await match.run(300)
     expect(state()).toEqual([2, false])
     await match.until(() => monster.on === 0, 1_000)
     expect([monster.grounded, monster.y < 5]).toEqual([false, true])
     await match.until(() => monster.grounded, 1_000)
-    monster.on = 1
+    match.room.call(() => (monster.on = 1))
     await match.run(50)
     expect(state()).toEqual([0, true])
   })
@@ -344,7 +344,9 @@ describe('a platformRef', () => {
     const lab = new Lab({ game, rules, seed: 1 })
     const ann = await lab.join({ path: { rttMs: 200 } })
     const monster = lab.host.rooms.get('main').world.monster.at(0)
-    Object.assign(monster, { on: 0, y: 7, grounded: false, x: platformAt(ferry, monster.tick / 60 + 0.45).x })
+    room.call(() =>
+      Object.assign(monster, { on: 0, y: 7, grounded: false, x: platformAt(ferry, monster.tick / 60 + 0.45).x }),
+    )
     await lab.run(300)
     const xs: number[] = []
     ann.onFrame(({ monster }) => void xs.push(monster.at(0).x))

@@ -83,7 +83,7 @@ function recordedLab(game, rules) {
   const leads = () => [...room().world.player].map(({ lead }) => lead)
   /** Ends the match, and returns the leads at the end of its replay. A replay that diverges throws. */
   const replayed = async () => {
-    room().close()
+    room().call(() => room().close())
     await lab.run(100)
     const replay = new Replay(openJournal(new Uint8Array(Buffer.concat(parts)), game))
     while (replay.step());

@@ -267,11 +267,13 @@ describe('with interest', () => {
     const kitchen = new Kitchen(kitchenGame(), { interest: { ...INTEREST.interest, visible } })
     const [ann] = [await kitchen.join(20), await kitchen.join(20)]
     const { pot, cook } = kitchen.room.world
-    Object.assign(pot.at(0), { carrier: cook.at(1).id, x: 200 })
+    kitchen.room.call(() => Object.assign(pot.at(0), { carrier: cook.at(1).id, x: 200 }))
     await kitchen.lab.run(300)
     expect(seenBy(ann)).toEqual([1, 2, 1])
-    pot.at(0).x = 0
-    cook.at(1).isSecret = true
+    kitchen.room.call(() => {
+      pot.at(0).x = 0
+      cook.at(1).isSecret = true
+    })
     await kitchen.lab.run(300)
     expect(seenBy(ann)).toEqual([0, 1, 1])
   })
@@ -288,15 +290,17 @@ describe('with interest', () => {
     })
     const { room } = kitchen
     const [pot, ann, bob] = [room.world.pot.at(0), room.world.cook.at(0), room.world.cook.at(1)]
-    Object.assign(pot, { carrier: bob.id, x: 200 })
-    room.sendToViewers(pot, 'boils', { round: 1 })
-    pot.x = 0
-    bob.isSecret = true
-    room.sendToViewers(pot, 'boils', { round: 2 })
-    ann.rides = bob.id
-    room.sendToViewers(pot, 'boils', { round: 3 })
-    bob.rides = ann.id
-    room.sendToViewers(pot, 'boils', { round: 4 })
+    room.call(() => {
+      Object.assign(pot, { carrier: bob.id, x: 200 })
+      room.sendToViewers(pot, 'boils', { round: 1 })
+      pot.x = 0
+      bob.isSecret = true
+      room.sendToViewers(pot, 'boils', { round: 2 })
+      ann.rides = bob.id
+      room.sendToViewers(pot, 'boils', { round: 3 })
+      bob.rides = ann.id
+      room.sendToViewers(pot, 'boils', { round: 4 })
+    })
     await kitchen.lab.run(100)
     expect(heard).toEqual([
       [1, 3, 4],
@@ -308,7 +312,7 @@ describe('with interest', () => {
     const kitchen = new Kitchen(kitchenGame(), { interest: { visible: () => false } })
     const ann = await kitchen.join(20)
     expect(seenBy(ann)).toEqual([0, 1, 0])
-    kitchen.room.world.cook.at(0).rides = kitchen.room.world.van.at(0).id
+    kitchen.room.call(() => (kitchen.room.world.cook.at(0).rides = kitchen.room.world.van.at(0).id))
     await kitchen.lab.run(300)
     expect(seenBy(ann)).toEqual([0, 1, 1])
   })

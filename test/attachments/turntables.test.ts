@@ -138,7 +138,7 @@ it("a rider's quaternion turns smoothly as it boards, is corrected and leaves", 
   const use = () => client.press('use')
   // This turns it by 0.57, and gives the quaternion the other sign.
   const correct = () =>
-    Object.assign(real, { qy: -0.96 * real.qy - 0.28 * real.qw, qw: 0.28 * real.qy - 0.96 * real.qw })
+    room.call(() => Object.assign(real, { qy: -0.96 * real.qy - 0.28 * real.qw, qw: 0.28 * real.qy - 0.96 * real.qw }))
   for (const act of [use, correct, use, use, use, use, use]) {
     act()
     await lab.run(770)

@@ -43,7 +43,9 @@ it('a client plays on if it has ticks that the standby took for a part of a rest
   await match.join()
   for (let n = 0; n < 100 && match.copy.restsUntil === undefined; n++) await match.run(100)
   match.isStandbyCutOff = true
-  for (let size = 0; size < 20; size++) match.first.forRules.spawn('box', { size })
+  match.first.forRules.call(() => {
+    for (let size = 0; size < 20; size++) match.first.forRules.spawn('box', { size })
+  })
   await match.run(200)
   await match.fail()
   await match.run(1_000)

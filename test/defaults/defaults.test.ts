@@ -19,7 +19,7 @@ it.each([
   const match = testMatch(gameOf({ tickRate: 5 }), { character })
   await match.join()
   const listedAfter = async (isListed) => {
-    character.change(match.room.players.get(1), (data) => Object.assign(data, { isListed }))
+    match.room.call(() => character.change(match.room.players.get(1), (data) => Object.assign(data, { isListed })))
     const board = match.room.save().then(() => match.room.board('richest'))
     // The server keeps a leaderboard for two seconds.
     await match.run(2_200)

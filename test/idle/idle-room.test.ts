@@ -67,7 +67,7 @@ describe('a still room', () => {
     await work(4_000)
     expect(room.stats.isResting).toBe(true)
     const startMs = lab.scheduler.now()
-    room.effect('save')
+    room.call(() => room.effect('save'))
     await work(4_000)
     const waitsMs = triesMs.map((ms, n) => ms - (triesMs[n - 1] ?? startMs))
     const dueInMs = [0, ...[0, 1].map((failures) => retryDelayMs(id, failures, undefined))]
@@ -149,7 +149,7 @@ describe('code outside of a tick wakes the room', () => {
     const heard = []
     ann.onEvent('bell', (_, { tick }) => heard.push(tick))
     await work(5_000)
-    room.emit('bell')
+    room.call(() => room.emit('bell'))
     const tick = room.tick + 1
     await work(3_000)
     expect(heard).toEqual([tick])
@@ -213,7 +213,7 @@ describe('a resting player', () => {
     await work(6_000)
     expect(room.stats.isResting).toBe(true)
     const pawn = room.world.pawn.ownedBy(ben.seat)
-    pawn.x = 0
+    room.call(() => (pawn.x = 0))
     await work(1_000)
     expect(pawn.x).toBe(60)
     expect(ben.client.prediction.counts.ownCorrections).toBe(1)

@@ -82,13 +82,13 @@ describe('in a game without entities and inputs', () => {
 
   it('waiting costs a beat in 8 s and a tick a minute, and a timer is on time', async () => {
     const { lab, ann, cost, room } = await table()
-    await cost(100, () => room.unschedule('timeUp'))
+    await cost(100, () => room.call(() => room.unschedule('timeUp')))
     const { ticks, up, down } = await cost(90_000)
     // Ten beats with their answers. One of these is a ping.
     expect([ticks, up.length, down.length]).toEqual([1, 10, 11])
     expect(Math.abs(ann.tick - room.tick)).toBeLessThan(10)
     const dueMs = lab.scheduler.now() + 15_000
-    room.schedule('timeUp', 15_000)
+    room.call(() => room.schedule('timeUp', 15_000))
     await lab.runUntil(() => ann.attributes.top === -1, 20_000)
     expect(lab.scheduler.now()).toBeCloseTo(dueMs + 50, -2.5)
     expect(ann.stats.reconnects).toBe(0)

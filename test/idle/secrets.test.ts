@@ -83,7 +83,7 @@ async function play(secret: (match) => unknown, options = {}) {
 
 describe('what a player gets, and when, does not depend on', () => {
   const SECRETS = {
-    'an ownerOnly field': ({ role }) => Object.assign(role, { victim: 2 }),
+    'an ownerOnly field': ({ role }) => room.call(() => Object.assign(role, { victim: 2 })),
     'an ownerOnly list': ({ role }) => role.notes.push(2),
     'a teamOnly field': ({ role }) => Object.assign(role, { pack: 2 }),
     'a serverOnly field that makes a step read the tick': ({ role }) => Object.assign(role, { fuse: 999 }),
@@ -180,7 +180,7 @@ it('a spectator gets the same with and without a secret', { tags: ['long'] }, as
 
 it('a secret wakes those who may see it, and then the room rests again', async () => {
   const { lab, room, wolf, mate, villager, role } = await play(() => {})
-  Object.assign(role, { victim: 2, pack: 3, fuse: 5 })
+  room.call(() => Object.assign(role, { victim: 2, pack: 3, fuse: 5 }))
   await lab.run(150)
   const seen = [wolf, mate, villager].map(({ debug }) => debug.server.role.ownedBy(wolf.seat))
   expect(seen.map(({ victim, pack }) => `${victim} ${pack}`)).toEqual(['2 3', '0 3', '0 0'])

@@ -40,10 +40,12 @@ describe('an army', () => {
     const ann = await match.join()
     await match.run(1000)
     expect(ann.state('foe').map(({ y }) => y)).toEqual(Array(150).fill(3))
-    for (const foe of [match.room.world.foe.at(298), match.room.world.foe.at(299)]) {
-      match.room.emit('clash', { x: foe.x, y: foe.y })
-      match.room.sendToViewers(foe, 'shout', {})
-    }
+    match.room.call(() => {
+      for (const foe of [match.room.world.foe.at(298), match.room.world.foe.at(299)]) {
+        match.room.emit('clash', { x: foe.x, y: foe.y })
+        match.room.sendToViewers(foe, 'shout', {})
+      }
+    })
     await match.run(1000)
     expect(ann.events('clash')).toMatchObject([{ x: 2990 }])
     expect(ann.messages('shout')).toHaveLength(1)

@@ -49,8 +49,10 @@ describe('an entity with max: 1 that `always` lists', () => {
     })
     const ann = await match.join()
     for (let speed = 1; speed < 6; speed++) {
-      for (const tile of match.room.world.tile) tile.speed = 90 * speed
-      match.room.world.stage.at(0).speed = speed
+      match.room.call(() => {
+        for (const tile of match.room.world.tile) tile.speed = 90 * speed
+        match.room.world.stage.at(0).speed = speed
+      })
       await match.run(300)
       expect(ann.state('stage')).toMatchObject([{ speed }])
     }
@@ -89,7 +91,7 @@ describe('an entity with max: 1, and without a place or an owner', () => {
   it('is seen only by its owner once it has one', async () => {
     const { match } = play(byAnyStage)
     const [ann, bob] = [await match.join(), await match.join()]
-    match.room.world.stage.at(0).owner = bob.seat
+    match.room.call(() => (match.room.world.stage.at(0).owner = bob.seat))
     await match.run(400)
     expect([ann.state('stage').length, bob.state('stage').length]).toEqual([0, 1])
   })

@@ -59,7 +59,7 @@ export async function fireEarlyRolls(options: { maxInputWaitMs?: number } = {}) 
     await lab.run(50)
   }
   await lab.run(300)
-  lab.host.rooms.get('main')?.close()
+  room.call(() => lab.host.rooms.get('main')?.close())
   await lab.run(100)
   return { judged, shown, recording: new Uint8Array(Buffer.concat(parts)) }
 }

@@ -160,7 +160,7 @@ const NO_POTS = ({ type }: { readonly type: string }) => type !== 'pot'
 describe('an event plays when its emitter is drawn', () => {
   it('for a thrown item, on the screens of the thrower and of a rival', async () => {
     const { room, own, other, play } = await start({}, true)
-    room.spawn('pot', { x: 100 })
+    room.call(() => room.spawn('pot', { x: 100 }))
     await play(['grab'], ['drop', 'light'])
     own.expectInTime()
     other.expectInTime()

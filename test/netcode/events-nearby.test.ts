@@ -42,15 +42,15 @@ describe('an event with a position', () => {
       }
       const room = [...lab.host.rooms.values()][0]
       await lab.run(500)
-      room?.emit('bang', { x: -5_001, y: 0 })
-      room?.emit('bang', { x: 5_001, y: 0 })
-      room?.emit('bang', { x: 0, y: 0 })
-      room?.emit('gong')
+      room.call(() => room?.emit('bang', { x: -5_001, y: 0 }))
+      room.call(() => room?.emit('bang', { x: 5_001, y: 0 }))
+      room.call(() => room?.emit('bang', { x: 0, y: 0 }))
+      room.call(() => room?.emit('gong'))
       await lab.run(500)
       expect(heard.sort()).toEqual(['1 bang -5001', '1 gong', '2 bang 5001', '2 gong'])
       heard.length = 0
-      room?.emit('bang', { x: 5_002, y: 0 })
-      room?.close()
+      room.call(() => room?.emit('bang', { x: 5_002, y: 0 }))
+      room.call(() => room?.close())
       await lab.run(500)
       expect(heard.indexOf('2 bang 5002')).toBeGreaterThanOrEqual(0)
       expect(heard.indexOf('2 closed')).toBeGreaterThan(heard.indexOf('2 bang 5002'))

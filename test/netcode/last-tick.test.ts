@@ -49,10 +49,12 @@ const LINKS: readonly (readonly [string, Path])[] = [
 
 /** Does everything that rules can do in one tick, so that the tests can see whether pages get it. */
 function finish(room: Room<Goal>): void {
-  room.emit('goal', { x: 7 })
-  room.spawn('cup', { x: 9 })
-  room.setAttributes({ score: 1 })
-  room.broadcast('result', { text: 'won' })
+  room.call(() => {
+    room.emit('goal', { x: 7 })
+    room.spawn('cup', { x: 9 })
+    room.setAttributes({ score: 1 })
+    room.broadcast('result', { text: 'won' })
+  })
 }
 
 /** The ticks `endTick` are those in which the rules end the match, one after the other in different matches. */
@@ -136,7 +138,7 @@ describe('what happens in the last tick of a match', () => {
     const player = room?.players.get(1)
     if (room === undefined || player === undefined) throw new Error('there is no player')
     finish(room)
-    room.kick(player, 'You lost.')
+    room.call(() => room.kick(player, 'You lost.'))
     await lab.run(500)
     expect(sorted(heard)).toEqual([...ALL, 'KICKED'])
     expect(seen.cup).toBe(1)

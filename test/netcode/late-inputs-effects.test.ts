@@ -260,7 +260,7 @@ describe('late presses', () => {
     await match.until(-2)
     match.uplink.freeze()
     await match.until(10)
-    match.lab.host.rooms.get('main').kick(match.player, 'Goodbye.')
+    room.call(() => match.lab.host.rooms.get('main').kick(match.player, 'Goodbye.'))
     await match.until(12)
     const next = await match.lab.join({ path: { rttMs: 40 }, room: 'main' })
     match.uplink.thaw()

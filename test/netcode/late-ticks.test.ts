@@ -44,8 +44,10 @@ async function labAt(tick: number, more = {}) {
   time.handle.wake()
   skipTicks(match, tick, false)
   time.handle.renumber(tick)
-  forRules.despawn(forRules.spawn('pawn'))
-  forRules.close()
+  forRules.call(() => {
+    forRules.despawn(forRules.spawn('pawn'))
+    forRules.close()
+  })
   await first.run(2_000)
   return { lab: new Lab({ seed: 1, game, rules, log, spectators: {}, database: first.database }), lines }
 }
@@ -108,8 +110,10 @@ it('a room ends at the last tick, and its world wakes at the first, with its tim
   ;(await join()).onClose((reason) => reasons.push(reason))
   const old = lab.host.rooms.get('main')
   const ticksLeft = old.tick + 120 - LAST_TICK
-  old.schedule('ring', 2_000)
-  old.spawn('pawn', { x: 7 })
+  room.call(() => {
+    old.schedule('ring', 2_000)
+    old.spawn('pawn', { x: 7 })
+  })
   await lab.run(2_000)
   expect(reasons).toEqual([
     { code: 'ROOM_CLOSED', message: expect.stringMatching(/as long as a room can\. Join again/) },

@@ -136,7 +136,7 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
   stop()
   await lab.run(300)
   expect(room.stats.checkFailures).toBe(0)
-  lab.host.rooms.get('main')?.close()
+  room.call(() => lab.host.rooms.get('main')?.close())
   await lab.run(100)
   return { game, flights, judged, frames, recording: new Uint8Array(Buffer.concat(parts)) }
 }

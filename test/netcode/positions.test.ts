@@ -84,7 +84,7 @@ describe.each([
 ])('with a position of %s', (_, number) => {
   it('a correction slides the position, and shows the health at once', async () => {
     const { lab, hero, frames, healths, leap, advice } = await lone(number)
-    Object.assign(hero, { left: 100, health: 0 })
+    room.call(() => Object.assign(hero, { left: 100, health: 0 }))
     await lab.run(1_600)
     expect(healths()).toEqual([100, 0])
     expect(advice).toEqual([])
@@ -94,10 +94,10 @@ describe.each([
 
   it('a switch to interpolation slides the position, but not the health', async () => {
     const { lab, room, frames, healths, leap } = await lone(number)
-    const ball = room.spawn('ball', {})
+    const ball = room.call(() => room.spawn('ball', {}))
     await lab.run(500)
     frames.length = 0
-    ball.health = 0
+    room.call(() => (ball.health = 0))
     await lab.run(700)
     // Playback interpolates the change between two snapshots.
     expect(healths().length).toBeLessThan(6)
@@ -107,7 +107,7 @@ describe.each([
 
   it('the client and the server start a shot at the same place during a slide', async () => {
     const { lab, hero, player, origins } = await lone(number, true)
-    hero.left += 300
+    room.call(() => (hero.left += 300))
     await lab.run(150)
     player.press('fire')
     await lab.run(200)
@@ -148,18 +148,20 @@ describe('a position under other names', () => {
     const player = await lab.join({ path: { rttMs: 40 } })
     const room = lab.host.rooms.get('main')
     if (room === undefined) throw new Error('The room is missing.')
-    const near = room.spawn('tree', { left: 550, top: 300 })
-    room.spawn('tree', { left: 20, top: 0 })
-    const bird = room.spawn('bird', { left: 550, top: 310, seat: near.id })
+    const near = room.call(() => room.spawn('tree', { left: 550, top: 300 }))
+    room.call(() => room.spawn('tree', { left: 20, top: 0 }))
+    const bird = room.call(() => room.spawn('bird', { left: 550, top: 310, seat: near.id }))
     const [drawn, heard, found] = [new Set<number>(), [] as number[], [] as number[]]
     player.onFrame(({ tree }) => {
       for (const { id } of tree) drawn.add(id)
     })
     player.onEvent('rang', ({ left }) => void heard.push(left))
     await lab.run(400)
-    for (const left of [520, 900]) room.emit('rang', { left, top: 300 })
+    room.call(() => {
+      for (const left of [520, 900]) room.emit('rang', { left, top: 300 })
+    })
     player.press('fire')
-    near.left = 560
+    room.call(() => (near.left = 560))
     await lab.run(400)
     room.world.tree.within(560, 300, 1, ({ id }) => void found.push(id))
     room.world.bird.within(560, 310, 1, ({ id }) => void found.push(id))

@@ -62,7 +62,7 @@ async function watch(kind: Kind, path: keyof typeof PATHS, displayHz: number) {
   const page = await lab.join({ path: PATHS[path], redials: () => PATHS[path], displayHz })
   const room = lab.host.rooms.get('main')
   if (room === undefined) throw new Error('the room has ended.')
-  room.spawn('ball', { owner: page.seat, x: HOME, y: 0 })
+  room.call(() => room.spawn('ball', { owner: page.seat, x: HOME, y: 0 }))
   await lab.run(1_500)
   let id = 0
   let places: number[] = []
@@ -71,7 +71,7 @@ async function watch(kind: Kind, path: keyof typeof PATHS, displayHz: number) {
     if (x !== undefined && x !== places.at(-1)) places.push(x)
   })
   const change = (fields: { x?: number; toX?: number; atTick?: number }) =>
-    Object.assign(room.world.ball.get(id) ?? {}, fields)
+    room.call(() => Object.assign(room.world.ball.get(id) ?? {}, fields))
   return {
     lab,
     change,
@@ -88,12 +88,14 @@ async function watch(kind: Kind, path: keyof typeof PATHS, displayHz: number) {
     /** Spawns the ball, and returns the places at which the screen has shown it, one after the other. */
     async placesOf(ball: { owner: number; y: number }, happen: () => unknown) {
       places = []
-      id = room.spawn('ball', { x: HOME, ...ball }).id
+      id = room.call(() => room.spawn('ball', { x: HOME, ...ball })).id
       await lab.run(600)
       await happen()
       await lab.run(1_200)
       const shown = room.world.ball.get(id)
-      if (shown !== undefined) room.despawn(shown)
+      room.call(() => {
+        if (shown !== undefined) room.despawn(shown)
+      })
       return places
     },
   }

@@ -146,10 +146,12 @@ it('after a no-show, only the player who came keeps its waiting time, and its ra
 it('rules neither list a ranked room nor take its seats away', async () => {
   const { net, visit, join } = start(1)
   const room = net.server(0).host.runner.openRoom('main', { created }).forRules
-  room.setSeats(1)
-  room.list({ state: 'open', attributes: { private: false } })
+  room.call(() => {
+    room.setSeats(1)
+    room.list({ state: 'open', attributes: { private: false } })
+  })
   for (const auth of ['ann', 'bob']) await join({ room: 'main', auth })
-  room.list({ state: 'open', attributes: { private: false } })
+  room.call(() => room.list({ state: 'open', attributes: { private: false } }))
   await net.run(1_000)
   expect([room.ranked?.state, (await visit('eve')).rooms]).toEqual(['playing', []])
 })
@@ -159,7 +161,7 @@ it('a page cannot give a room a roster', async () => {
   await join({ room: 'forged', auth: 'ann', created })
   const { room } = await net.get((await visit('ann')).create({ attributes: { [ROSTER]: 'duel', ranked: 'playing' } }))
   const { rooms } = net.server(0).host
-  expect([rooms.get('forged')?.ranked, rooms.get(room)?.rate([1, 2])]).toEqual([undefined, false])
+  expect([rooms.get('forged')?.ranked, room.call(() => rooms.get(room)?.rate([1, 2]))]).toEqual([undefined, false])
 })
 
 it.each(['before', 'after'])('a result counts once if the shard dies %s it, and the database fails', async (when) => {
@@ -169,14 +171,16 @@ it.each(['before', 'after'])('a result counts once if the shard dies %s it, and 
   await join({ room: 'main', auth: 'bob' })
   expect(JSON.stringify((await join({ room: 'main', auth: 'ann' })).messages)).not.toContain('bob')
   database.losesResults = true
-  if (when === 'after') old.forRules.rate([1, 2])
+  old.forRules.call(() => {
+    if (when === 'after') old.forRules.rate([1, 2])
+  })
   await net.run(100)
   const replica = to.openReplica(old.backup.keyframe())
   from.dropRoom('main', { code: 'CONNECTION_LOST', message: 'the shard died.' })
   Object.assign(database, { losesResults: false, isAway: true })
   const room = to.restoreRoom('main', { epoch: SECOND, created: replica.head.created }, replica).forRules
   expect([...room.players.values()].map(({ team }) => team)).toEqual([2, 1])
-  expect(room.rate([1, 2])).toBe(when === 'before')
+  expect(room.call(() => room.rate([1, 2]))).toBe(when === 'before')
   await net.run(2_000)
   database.isAway = false
   await net.run(3_000)
@@ -191,7 +195,7 @@ it('the teams that the rules have dealt out reach the next shard', async () => {
   const old = from.openRoom('main', { epoch: [1, 1, 1], created, standby: { ...line(), heldTick: Infinity } })
   await join({ room: 'main', auth: 'bob' })
   const [bob] = old.forRules.players.values()
-  Object.assign(bob ?? {}, { team: 1 })
+  old.forRules.call(() => Object.assign(bob ?? {}, { team: 1 }))
   await net.run(100)
   const replica = to.openReplica(old.backup.keyframe())
   from.dropRoom('main', { code: 'CONNECTION_LOST', message: 'the shard died.' })

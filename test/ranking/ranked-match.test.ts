@@ -36,13 +36,17 @@ it('a match begins when its roster is there, and has one result', async () => {
   const { match, calls, join, trends } = start(DUEL)
   await join('bob')
   await expect(join('eve')).rejects.toMatchObject({ code: 'JOIN_REFUSED' })
-  expect(match.room.rate([1, 2])).toBe(false)
+  expect(match.room.call(() => match.room.rate([1, 2]))).toBe(false)
   await join('ann')
   expect(calls).toEqual(['team 2', 'team 1', 'start'])
   expect(match.room.options).toEqual({})
-  for (const places of [[1], [0, 1], [1, Number.NaN]]) expect(() => match.room.rate(places)).toThrow(/each of the 2/)
+  for (const places of [[1], [0, 1], [1, Number.NaN]])
+    expect(() => match.room.call(() => match.room.rate(places))).toThrow(/each of the 2/)
   expect((await match.room.board('cup')).top).toEqual([])
-  expect([match.room.rate([2, 1]), match.room.rate([1, 2])]).toEqual([true, false])
+  expect([match.room.call(() => match.room.rate([2, 1])), match.room.call(() => match.room.rate([1, 2]))]).toEqual([
+    true,
+    false,
+  ])
   expect(await trends()).toEqual([-1, 1])
   const boards = [...match.room.players.values()].map((player) => match.room.board('cup', { player, limit: 1 }))
   expect(await Promise.all(boards)).toMatchObject([
@@ -62,7 +66,9 @@ it.each([
   await join('ann')
   await join('bob').catch(note)
   await match.run(200).catch(note)
-  for (const player of match.room.players.values()) if (player.team === 2) match.room.kick(player, 'Go.')
+  match.room.call(() => {
+    for (const player of match.room.players.values()) if (player.team === 2) match.room.kick(player, 'Go.')
+  })
   for (const _ of [1, 2]) await match.run(200).catch(note)
   expect(failures).toEqual([expect.stringContaining('onRankedStart'), expect.stringContaining('onForfeit')])
   expect(await trends()).toEqual([1, -1])
@@ -71,7 +77,7 @@ it.each([
 it('a second win against the same player brings less', async () => {
   async function win({ match, join, skills }: ReturnType<typeof start>): Promise<number> {
     for (const name of DUEL.flat()) await join(name)
-    match.room.rate([1, 2])
+    match.room.call(() => match.room.rate([1, 2]))
     return (await skills())[0] ?? 0
   }
   const first = start(DUEL)
@@ -87,7 +93,7 @@ it.each([
 ])('three teams are rated by their places $places', async ({ places, order }) => {
   const { match, join } = start([...DUEL, ['cy']])
   for (const name of order) await join(name)
-  match.room.rate(places)
+  match.room.call(() => match.room.rate(places))
   await match.run(200)
   expect((await match.room.board('cup')).top.map(({ name }) => name)).toEqual(order)
 })
@@ -99,7 +105,7 @@ it('a leaver loses, although its team wins', async () => {
   ])
   for (const name of ['ann', 'bob', 'bo']) await join(name)
   await (await join('al')).leave()
-  match.room.rate([1, 2])
+  match.room.call(() => match.room.rate([1, 2]))
   expect(await trends()).toEqual([1, -1, -1, -1])
 })
 
@@ -163,7 +169,7 @@ it.each([
 ])('the teams that onJoin deals out to $order are rated', async ({ teams, order, expected }) => {
   const { match, join, trends } = start(teams, {}, dealInTurn)
   for (const name of order) await join(name)
-  match.room.rate([1, 2])
+  match.room.call(() => match.room.rate([1, 2]))
   expect(await trends()).toEqual(expected)
 })
 
@@ -181,7 +187,7 @@ it.each([1, 0, 7])('rules that put all into team %i are rated with the teams of 
   const { match, join, trends } = start(DUEL, {}, { onJoin: (_room, player) => Object.assign(player, { team }) })
   for (const name of ['bob', 'ann']) await join(name)
   expect([...match.room.players.values()].map((player) => player.team)).toEqual([team, team])
-  match.room.rate([2, 1])
+  match.room.call(() => match.room.rate([2, 1]))
   expect(await trends()).toEqual([-1, 1])
 })
 
@@ -189,15 +195,18 @@ it('no player changes sides while the match runs', async () => {
   const { match, join, trends } = start(DUEL)
   for (const name of DUEL.flat()) await join(name)
   const players = [...match.room.players.values()]
-  for (const player of players) player.team = 3 - player.team
+  match.room.call(() => {
+    for (const player of players) player.team = 3 - player.team
+  })
   expect(players.map(({ team }) => team)).toEqual([1, 2])
-  match.room.rate([1, 2])
+  match.room.call(() => match.room.rate([1, 2]))
   expect(await trends()).toEqual([1, -1])
 })
 
 type Started = ReturnType<typeof start>
 type Page = Awaited<ReturnType<Started['join']>>
-const kickAll = (room: RulesRoomOf<typeof game>) => room.players.forEach((player) => void room.kick(player, 'Out.'))
+const kickAll = (room: RulesRoomOf<typeof game>) =>
+  room.players.forEach((player) => void room.call(() => room.kick(player, 'Out.')))
 const cutApart = async ({ match }: Started, pages: Page[]) => {
   for (const page of pages) {
     page.disconnect()

@@ -40,7 +40,7 @@ it('a later match in the same room is not blamed for the crash of an earlier one
 it('an effect that exits the process is parked, and its match plays on', async () => {
   const { run, enter, room, parked, banked, crashes } = crashing()
   const ann = await enter('ann')
-  room().effect('poison')
+  room().call(() => room().effect('poison'))
   await run(3_000)
   await ann.ask('sell')
   expect([crashes(), parked(), banked(), await ann.ask('look')]).toEqual([1, 1, 10, { gold: 90 }])

@@ -11,7 +11,8 @@ export const KINDS = {
 }
 
 export const bag = defineCharacter({ initial: { gold: 100 } })
-export const give = (player, gold) => void bag.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
+export const give = (player, gold) =>
+  void room.call(() => bag.change(player, (own) => Object.assign(own, { gold: own.gold + gold })))
 const gold = int(0, 999)
 
 /** In the room "den", `onLeave` banks a player's bag, and `onDispose` banks the `prize`. `more` replaces rules. */
@@ -63,7 +64,7 @@ export function goldGame(more = {}, prize = 0) {
     messages: {
       sell(room, player) {
         add(room, player, -10)
-        room.effect('deposit', 10)
+        room.call(() => room.effect('deposit', 10))
         Object.assign(bugs, bugs.afterSale, { afterSale: undefined })
       },
       pay(room, player) {
@@ -74,7 +75,7 @@ export function goldGame(more = {}, prize = 0) {
         room.setAttributes({ chest: room.attributes.chest + 1 })
       },
       look: (_room, player) => ({ gold: bag.of(player).gold }),
-      win: (room) => room.close(),
+      win: (room) => room.call(() => room.close()),
     },
     onLeave(room, player) {
       if (!note('onLeave', room)) return

@@ -111,8 +111,10 @@ it('a match that waits for memory holds back only the writes with its own keys',
   })
   await rig.run(4_000)
   const bank = host.runner.roomNamed('bank').forRules
-  bank.effect('write', 2, { key: 'ann' })
-  bank.effect('write', 'other', { key: 'bob' })
+  room.call(() => {
+    bank.effect('write', 2, { key: 'ann' })
+    bank.effect('write', 'other', { key: 'bob' })
+  })
   await rig.run(1_000)
   expect(store.written).toEqual(['other'])
   fits.mockRestore()
@@ -175,7 +177,7 @@ it('a throw brings back no write that another room has overwritten', async () =>
   await ann.ask('sell')
   await rig.run(200)
   const bank = first.host.runner.roomNamed('bank')
-  bank.forRules.effect('write', 2, { key: 'ann' })
+  bank.forRules.call(() => bank.forRules.effect('write', 2, { key: 'ann' }))
   bank.close({ code: 'ROOM_CLOSED', message: '' })
   await rig.run(300)
   // The last good tick of "den" still has the first write.
@@ -206,7 +208,7 @@ it.each([
     const loaded = bank.effectsDone('ann')
     calls[1]?.reject(new Error('the backend is down'))
     await rig.finish(loaded)
-    bank.effect('write', 'newer', { key: 'ann' })
+    room.call(() => bank.effect('write', 'newer', { key: 'ann' }))
     await rig.run(300)
     calls.at(-1).resolve()
     await rig.run(1_500)

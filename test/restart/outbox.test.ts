@@ -142,7 +142,7 @@ it('a backend that is away for half an hour gets its payout, and then the databa
 it('an effect after an await in an ended room goes into the outbox, and is called once', async () => {
   const [calls, waiting] = [[], []]
   const wait = () => new Promise((resolve) => waiting.push(resolve))
-  const onDispose = (room) => wait().then(() => room.effect('report', 'late'))
+  const onDispose = (room) => wait().then(() => room.call(() => room.effect('report', 'late')))
   const report = ({ data }) => calls.push(data) && wait()
   const { rig, win, rows } = await playing({ rules: { onLeave() {}, onDispose, effects: { report } } })
   await win()
@@ -186,13 +186,13 @@ describe('the version of an effect with a key', () => {
       const server = start({ wallMs: () => rig.time.now() + offMs })
       await enter(data, data)
       const room = server.host.rooms.get(data)
-      room.effect('write', data, { key: 'ann' })
+      room.call(() => room.effect('write', data, { key: 'ann' }))
       await rig.run(500)
       return room
     }
     const first = await write('old', 3_600_000)
     await write('new', -3_600_000)
-    first.close()
+    room.call(() => first.close())
     await rig.run(2_000)
     backend.isDown = false
     await rig.run(5_000)
@@ -202,7 +202,7 @@ describe('the version of an effect with a key', () => {
   it('stays the same after a crash', async () => {
     const { backend, versionsOf, rules } = backendOf()
     const { rig, first, start } = await playing({ host: {}, rules })
-    first.host.rooms.get('den').effect('write', 'old', { key: 'ann' })
+    room.call(() => first.host.rooms.get('den').effect('write', 'old', { key: 'ann' }))
     await rig.run(500)
     first.kill()
     backend.isDown = false
@@ -245,7 +245,7 @@ describe('an effect with a key', () => {
     ['if the key has a NUL', { key: 'ann\0bag' }],
   ])('never lands after the newer write of a running room, %s', async (_, setting) => {
     const { rig, inn, backend, rows } = await writing(setting)
-    inn.effect('write', 'new', { key: setting.key ?? 'ann' })
+    room.call(() => inn.effect('write', 'new', { key: setting.key ?? 'ann' }))
     await rig.run(1_000)
     backend.isDown = false
     expect([backend.writes, await rows()]).toEqual([['new'], []])
@@ -295,7 +295,7 @@ describe('an effect with a key', () => {
     const [writes, state] = [[], { isDown: true }]
     const write = ({ data }) => (state.isDown ? Promise.reject(new Error('503')) : void writes.push(data))
     const { rig, first, ask } = await playing({ rules: { effects: { write } } })
-    first.host.rooms.get('den').effect('write', 'old', { key: 'ann' })
+    room.call(() => first.host.rooms.get('den').effect('write', 'old', { key: 'ann' }))
     const row = { id: 'x', game: 'gold', room: 'inn', name: 'write', data: '"new"', key: 'ann' }
     await ask('addEffects', { effects: [row] })
     await rig.run(8_000)
@@ -404,7 +404,9 @@ it("a lab on an earlier lab's database runs its own effects, although they have 
     const lab = new Lab({ seed: 1, game: gold.game, rules, database })
     const { id } = await lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })
     await lab.run(100)
-    gold.rules.character.change([...lab.host.rooms.get(id).players.values()][0], (own) => void own.gold--)
+    room.call(() =>
+      gold.rules.character.change([...lab.host.rooms.get(id).players.values()][0], (own) => void own.gold--),
+    )
     lab.host.close()
     await lab.run(500)
     return lab.database
@@ -496,7 +498,7 @@ describe('a player who leaves a running match', () => {
 
   it('holds up no effect of other hooks', async () => {
     const { rig, first, banked } = await leaving(() => true)
-    first.host.rooms.get('den').effect('deposit', 7)
+    room.call(() => first.host.rooms.get('den').effect('deposit', 7))
     await rig.run(300)
     expect(banked()).toBe(7)
   })

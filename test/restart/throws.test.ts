@@ -21,7 +21,7 @@ it.each([
   ...Object.keys(SETTINGS).map((setting) => ['tick', setting]),
 ])('after an error in %s %s, a sale in the same tick has happened once', async (place, setting) => {
   const { rig, first, ann, bugs, calls, booked } = await annPlays(SETTINGS[setting])
-  first.host.rooms.get('den').scheduleEvery('bell', 100)
+  forRules.call(() => first.host.rooms.get('den').scheduleEvery('bell', 100))
   await ann.ask('sell')
   bugs.afterSale = { [place]: 1 }
   await ann.ask('sell')
@@ -79,7 +79,7 @@ it('a crash file has no ticket of a player who has travelled on', async () => {
   const { seats, forRules } = first.host.runner.roomNamed('den')
   // Only a player who came by ticket travels with one. To verify a real ticket would take real time.
   seats.players[0].who.ticketId = 'used'
-  forRules.travel(forRules.players.get(1), { room: 'bank' })
+  forRules.call(() => forRules.travel(forRules.players.get(1), { room: 'bank' }))
   await rig.run(500)
   bugs.onTick = 1
   await rig.run(1_000, () => files.length > 0)

@@ -137,7 +137,9 @@ function cluster(fault, places, { restarts = true, restartMs } = {}) {
   rig.run(700)
   expect([ownerOf('good'), ownerOf('bad')]).toEqual([rig.shards[0], rig.shards[0]])
   isArmed = true
-  if (places.includes('an effect')) roomOf('bad').effect('poison')
+  roomOf('bad').call(() => {
+    if (places.includes('an effect')) roomOf('bad').effect('poison')
+  })
   /** Whether each room ticks during the next second. */
   function ticking() {
     const before = { ...seen.ticks }
@@ -151,7 +153,7 @@ function cluster(fault, places, { restarts = true, restartMs } = {}) {
 it('an effect that exits its shard is not run by the standby, and its match continues', () => {
   const { rig, seen, ticking, givenUp, roomOf } = cluster('exits', ['an effect'], { restarts: false })
   rig.run(2_500)
-  roomOf('bad').effect('pay')
+  roomOf('bad').call(() => roomOf('bad').effect('pay'))
   expect([ticking(), seen.crashes, givenUp(), seen.paid]).toEqual([['good', 'bad'], 1, 1, 1])
 })
 

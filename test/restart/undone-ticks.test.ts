@@ -34,7 +34,7 @@ async function den(more = {}, options = {}) {
 
 function ferry(room) {
   const player = room.players.get(1)
-  if (room.travel(player, { room: 'island' })) give(player, 10)
+  if (room.call(() => room.travel(player, { room: 'island' }))) give(player, 10)
 }
 
 describe('an undone tick', () => {
@@ -56,8 +56,10 @@ describe('an undone tick', () => {
     const { rig, first, ann, room, fail } = await den()
     const { forRules, seats } = room()
     const resume = seats.players[0].who.pass.nextSecret()
-    forRules.kick(forRules.players.get(1), 'Bye')
-    forRules.list({ state: 'closed' })
+    forRules.call(() => {
+      forRules.kick(forRules.players.get(1), 'Bye')
+      forRules.list({ state: 'closed' })
+    })
     expect(() => first.host.admission.admit({ resume, room: 'den' }, {}, {})).toThrow('NOT_READY')
     const states = []
     const lobby = new ListingPublisher(() => ({ put: ({ state }) => states.push(state) }))
@@ -67,7 +69,7 @@ describe('an undone tick', () => {
     await ann.ask('look')
     list()
     expect(states).toEqual(['open'])
-    room().forRules.list({ state: 'closed' })
+    room().forRules.call(() => room().forRules.list({ state: 'closed' }))
     await rig.run(300)
     list()
     expect(states).toEqual(['open', 'closed'])
@@ -79,7 +81,7 @@ describe('an undone tick', () => {
     const { rig, ann, room, fail } = await den(Object.fromEntries(hooks))
     await fail()
     await ann.ask('look')
-    room().forRules.close()
+    room().forRules.call(() => room().forRules.close())
     await rig.run(500)
     expect(calls).toEqual(['onCreate', 'onUnload', 'onRestore', 'onDispose', 'onUnload'])
   })

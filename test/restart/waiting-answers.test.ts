@@ -51,7 +51,9 @@ describe('without a database', () => {
     })
     const [ann] = [await match.join(), await match.join()]
     await match.until(() => match.room.stats.isResting)
-    for (const player of match.room.players.values()) match.room.effect('ask', null, { player })
+    match.room.call(() => {
+      for (const player of match.room.players.values()) match.room.effect('ask', null, { player })
+    })
     await ann.leave()
     await match.run(3_000)
     for (const answer of waiting) answer()
@@ -78,7 +80,7 @@ describe('without a real database', () => {
     answers: { charge: handler },
     ...more,
   })
-  const buy = ({ room }) => room.effect('charge', null, { player: room.players.get(1) })
+  const buy = ({ room }) => room.call(() => room.effect('charge', null, { player: room.players.get(1) }))
   async function visit(rules, database, of = game) {
     const match = testMatch(of, rules, { database })
     const ann = await match.join({ auth: 'ann' })
@@ -127,7 +129,7 @@ describe('without a real database', () => {
     const player = first.room.players.get(1)
     buy(first)
     await first.ann.leave()
-    expect(() => first.room.effect('charge', null, { player })).toThrow('the player has left')
+    expect(() => first.room.call(() => first.room.effect('charge', null, { player }))).toThrow('the player has left')
     await first.run(300)
     const second = await visit(
       rulesOf(({ id }) => void ids.push(id)),

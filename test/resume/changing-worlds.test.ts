@@ -194,7 +194,9 @@ it('all things can be renamed, and a rollback undoes that with what players have
     { coins: 700, kind: 'ruby', is: { damp: true }, home: { z: 2 }, sack: [{ kind: 'pick' }, { use: 3 }, { use: 8 }] },
   ])
   expect([terrain[0], attributes]).toEqual(['70 soil', { chief: 'ann' }])
-  const { saved } = await day(RENAMED, SAVED, (room) => Object.assign(room.world.box.at(0), { coins: 6 }))
+  const { saved } = await day(RENAMED, SAVED, (room) =>
+    room.call(() => Object.assign(room.world.box.at(0), { coins: 6 })),
+  )
   const [first, second] = WHOLE.chest
   const { calls, ...back } = contents(FIRST, saved)
   expect({ ...back, calls: WHOLE.calls }).toEqual({ ...WHOLE, chest: [{ ...first, gold: 6 }, second] })
@@ -226,7 +228,7 @@ it.each([
 
 it('a forgotten rename is logged, and can be added later', async () => {
   const grids = { ground: undefined, terrain: GROUND }
-  const forgot = await day(changed({ grids }), SAVED, (room) => room.world.terrain.set(2, 39, 'dirt'))
+  const forgot = await day(changed({ grids }), SAVED, (room) => room.call(() => room.world.terrain.set(2, 39, 'dirt')))
   expect(forgot.log).toMatch(/world-set-aside .*11 × ground/)
   const mended = changed({ grids, upgrade: { renamedFrom: { terrain: 'ground' } } })
   const { saved, log } = await day(mended, forgot.saved)
@@ -311,7 +313,9 @@ it('functions drop and replace single entities, also on the way back', () => {
 it('in a match that does not last, a rename is undone, and only what the rules drop may be cut', async () => {
   const match = testMatch(RENAMED.game, { onCreate: (room) => room.setLevel({}) }, { record: true })
   await match.join()
-  for (const coins of [5, 700]) match.room.spawn('box', { coins })
+  match.room.call(() => {
+    for (const coins of [5, 700]) match.room.spawn('box', { coins })
+  })
   await match.run(200)
   const options = { from: RENAMED.game, fromRules: RENAMED.rules, recordings: [match.recording()], times: 1, playMs: 1 }
   const goldAfter = async (upgrade) => {
@@ -352,7 +356,9 @@ it('values that functions have converted do not come back a second time', async 
       },
     },
   })
-  const { saved } = await day(next, SAVED, (room) => Object.assign(room.world.chest.at(1), { cents: 0 }))
+  const { saved } = await day(next, SAVED, (room) =>
+    room.call(() => Object.assign(room.world.chest.at(1), { cents: 0 })),
+  )
   const { chest, ground, hasAside } = contents(FIRST, saved)
   expect([chest.map(({ gold }) => gold), ground, hasAside]).toEqual([[5, 0], WHOLE.ground, false])
 })
@@ -361,29 +367,33 @@ it('an entity that a rollback sets aside does not return without its way back', 
   const times = (factor) => (now, other) => Object.assign(other, { gold: now.gold * factor })
   const upgrade = { entities: { chest: times(1 / 5) }, back: { to: 'one', entities: { chest: times(5) } } }
   const [next, small] = [changed({ upgrade }), version({ max: 1 })]
-  const { saved } = await day(small, through(SAVED, next), (room) => room.despawn(room.world.chest.at(0)))
+  const { saved } = await day(small, through(SAVED, next), (room) =>
+    room.call(() => room.despawn(room.world.chest.at(0))),
+  )
   expect(contents(next, through(saved, small)).chest.map(({ gold }) => gold)).toEqual([140])
 })
 
 it('an attribute stays aside while the others leave no room for it', async () => {
   const pages = Array(3).fill('x'.repeat(10_000))
   const [first, both] = [{ log: [] }, { log: [], news: [] }].map((room) => version({ attributes: { room } }))
-  const { saved } = await day(both, SAVED, (room) => room.setAttributes({ news: pages }))
-  const full = await day(first, saved, (room) => room.setAttributes({ log: pages }))
-  const emptied = await day(both, through(full.saved, both), (room) => room.setAttributes({ log: [] }))
+  const { saved } = await day(both, SAVED, (room) => room.call(() => room.setAttributes({ news: pages })))
+  const full = await day(first, saved, (room) => room.call(() => room.setAttributes({ log: pages })))
+  const emptied = await day(both, through(full.saved, both), (room) => room.call(() => room.setAttributes({ log: [] })))
   expect(contents(both, emptied.saved).attributes).toEqual({ log: [], news: pages })
 })
 
 it('the part of an item finds its item in a list that was sorted, and ends with its entity', async () => {
   const next = changed({ fields: { gold: undefined, bag: bagOf({ wear: undefined }) } })
   const { saved } = await day(next, SAVED, (room) => {
-    room.world.chest.at(1).bag = [
-      { kind: 'coin' },
-      { kind: 'gem', is: { hot: true } },
-      { kind: 'key' },
-      { kind: 'key' },
-    ]
-    room.despawn(room.world.chest.at(0))
+    room.call(() => {
+      room.world.chest.at(1).bag = [
+        { kind: 'coin' },
+        { kind: 'gem', is: { hot: true } },
+        { kind: 'key' },
+        { kind: 'key' },
+      ]
+      room.despawn(room.world.chest.at(0))
+    })
   })
   const { chest, hasAside } = contents(FIRST, saved)
   expect([chest.length, chest[0].bag.map(({ wear }) => wear), hasAside]).toEqual([1, [0, 3, 0, 8], false])
@@ -391,7 +401,7 @@ it('the part of an item finds its item in a list that was sorted, and ends with 
 
 it('steps do not get an id that an entity aside has, or refers to', async () => {
   const key = 2 ** 30 + 2 ** 19
-  const { saved } = await day(FIRST, SAVED, (room) => room.spawn('chest', { gold: 500, next: key }))
+  const { saved } = await day(FIRST, SAVED, (room) => room.call(() => room.spawn('chest', { gold: 500, next: key })))
   let taken: boolean[] = []
   await day(changed({ fields: { gold: int(0, 99) } }), saved, (_, { match }) => {
     taken = [key, key + 1].map((id) => match.sim.context.referred.has(id))
@@ -401,7 +411,7 @@ it('steps do not get an id that an entity aside has, or refers to', async () => 
 
 it('cells return to a grid whose initial value was gone, and an entity to a seat that was', async () => {
   const first = version({ grids: { ground: grid(40, 40, enumeration('void', 'grass', 'dirt', 'lava')) } })
-  const { saved } = await day(first, undefined, (room) => room.spawn('tree', { owner: 4 }))
+  const { saved } = await day(first, undefined, (room) => room.call(() => room.spawn('tree', { owner: 4 })))
   const next = changed({ maxPlayers: 2 })
   expect(cutsOf(next, saved)).toEqual(['1 tree aside', '1589 ground aside'])
   expect(contents(first, through(saved, next))).toEqual(contents(first, saved))

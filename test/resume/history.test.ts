@@ -169,8 +169,10 @@ describe('the past of a room', () => {
     for (const { lab, room } of [kept, plain])
       for (const card of [7, 8]) {
         await lab.run(4_000)
-        room.world.pawn.at(0).cards.push(card)
-        room.world.board.set(1, 2, card)
+        room.call(() => {
+          room.world.pawn.at(0).cards.push(card)
+          room.world.board.set(1, 2, card)
+        })
         await lab.run(100)
         if (room === kept.room) ticks.push(match.tick)
       }

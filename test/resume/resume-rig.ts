@@ -127,7 +127,7 @@ export class ResumeRig {
   }
 
   sleep(): void {
-    this.room.close()
+    this.room.call(() => this.room.close())
     const { owner, core } = this
     // With an unfinished effect, the id becomes free only after 5 s, and only if a player asks for it.
     this.rig.run(Reflect.get(core, 'core').effects.size > 0 ? 5_500 : 500)

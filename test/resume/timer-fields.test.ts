@@ -21,7 +21,7 @@ it.each([20, 50])('a saved field has its time left in the next room, at %d ticks
   const first = testMatch(gameOf(), saving)
   const ann = await first.join({ auth: 'ann' })
   await first.run(3_000)
-  first.room.world.hero.at(0).wait = 20
+  first.room.call(() => (first.room.world.hero.at(0).wait = 20))
   await first.run(5_000)
   await ann.leave()
   await first.stop()
@@ -39,7 +39,7 @@ it.each([30, 60])(
       const ann = await match.join({ auth: 'ann' })
       const hero = match.room.world.hero.at(0)
       expect(hero.wait).toBeCloseTo(ticks === 1 ? 0 : 19.5, -0.3)
-      hero.wait = 20 + ticks / tickRate
+      match.room.call(() => (hero.wait = 20 + ticks / tickRate))
       await ann.leave()
       await match.stop()
       database = match.database
@@ -53,7 +53,7 @@ it.each([
 ])('a timer in %s is shortened if the next version allows less', async (_, rules, type) => {
   const first = testMatch(gameOf(), rules)
   await first.join({ auth: 'ann' })
-  first.room.world[type].at(0).wait = 500
+  first.room.call(() => (first.room.world[type].at(0).wait = 500))
   await first.run(100)
   await first.stop()
   const next = testMatch(gameOf({ wait: timer(30) }), rules, { database: first.database })
@@ -66,12 +66,16 @@ it.each([
 it('a deploy shortens the timers of a running match, but `change` refuses a time that is too long', async () => {
   const yard = new ResumeRig(gameOf({ build: 'two', wait: timer(30) }), saving, { game: gameOf(), rules: saving })
   await yard.join('ann')
-  yard.room.world.hero.at(0).wait = 500
-  yard.room.spawn('crop', { wait: 500 })
+  yard.room.call(() => {
+    yard.room.world.hero.at(0).wait = 500
+    yard.room.spawn('crop', { wait: 500 })
+  })
   yard.move()
   const { world, players } = yard.room
   expect([world.hero.at(0).wait, world.crop.at(0).wait]).toEqual(Array(2).fill(expect.closeTo(29.5, -0.3)))
-  expect(() => saving.character.change(players.get(1), (data) => (data.wait = 31))).toThrow('cannot hold 31')
+  expect(() => yard.room.call(() => saving.character.change(players.get(1), (data) => (data.wait = 31)))).toThrow(
+    'cannot hold 31',
+  )
 })
 
 it('a saved timer runs out once and on time, while its character changes in every tick', async () => {
@@ -84,7 +88,7 @@ it('a saved timer runs out once and on time, while its character changes in ever
   const match = testMatch(gameOf({ tickRate: 60 }), { ...saving, character, onTick })
   await match.join({ auth: 'ann' })
   const hero = match.room.world.hero.at(0)
-  hero.wait = 0.5
+  match.room.call(() => (hero.wait = 0.5))
   const startTick = match.room.tick
   await match.run(1_000)
   expect([hero.ends, seen.map((tick) => tick - startTick)]).toEqual([1, [expect.closeTo(30.5, -0.1)]])

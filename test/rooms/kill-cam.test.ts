@@ -248,7 +248,7 @@ describe('watching another player', () => {
   it('leaves a page that cannot watch with its own view', async () => {
     const { lab, join, player } = await play(1)
     const older = await join({}, makeGame(undefined))
-    player(2).watch(player(1))
+    room.call(() => player(2).watch(player(1)))
     await lab.run(500)
     expect([older.room.open, older.watched]).toEqual([true, []])
   })
@@ -265,7 +265,7 @@ describe('watching another player', () => {
   it('works in testMatch', async () => {
     const match = testMatch(game, joining)
     const [ann] = [await match.join(), await match.join()]
-    match.room.players.get(1)?.watch(match.room.players.get(2), { secrets: true })
+    match.room.call(() => match.room.players.get(1)?.watch(match.room.players.get(2), { secrets: true }))
     await match.run(500)
     expect(ann.state('hero').map(({ ammo }) => ammo)).toEqual([0, 12])
   })
@@ -277,8 +277,8 @@ describe('watching another player', () => {
     const ann = await match.join()
     await match.until(() => match.room.players.size === 2)
     const [person, bot] = match.room.players.values()
-    person?.watch(bot, { secrets: true })
-    bot?.watch(person, { secrets: true })
+    match.room.call(() => person?.watch(bot, { secrets: true }))
+    match.room.call(() => bot?.watch(person, { secrets: true }))
     await match.run(700)
     expect(ann.state('hero').map(({ ammo }) => ammo)).toEqual([0, 12])
     expect([...ammo].filter((value) => value !== undefined)).toEqual([12])

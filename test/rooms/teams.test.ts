@@ -95,7 +95,7 @@ describe('a teamOnly field', () => {
     const shown = new Set<string>()
     ann.room.onFrame((view) => ann.room.isTeammate(3) && shown.add(`${view.hero.ownedBy(3)?.life}`))
     for (const team of [7, 0, 7, 9]) {
-      player(3).team = team
+      room.call(() => (player(3).team = team))
       await match.run(300)
     }
     expect([...shown]).toEqual(['30'])
@@ -111,7 +111,7 @@ describe('a teamOnly field', () => {
     isFirst = false
     await bob.leave()
     const next = await match.join()
-    gone.team = 7
+    room.call(() => (gone.team = 7))
     await match.run(400)
     expect([next.seat, next.room.team, gone.team, ann.room.isTeammate(2)]).toEqual([2, 0, 0, false])
     expect([ann, next].map((one) => one.state('hero').map(({ life }) => life))).toEqual([
@@ -139,9 +139,11 @@ describe('a teamOnly field', () => {
     const { match, ann, bob, cat, lives, player } = await fourPlayers({ interest: NEAR })
     expect(lives()).toEqual(['10,20', '10,20', '30', '40'])
     expect(ann.state('pet')).toHaveLength(1)
-    match.room.sendToViewers(match.room.world.hero.at(0), 'said', { line: 'hero' })
-    match.room.sendToViewers(match.room.world.pet.at(0), 'said', { line: 'pet' })
-    player(2).team = 8
+    match.room.call(() => {
+      match.room.sendToViewers(match.room.world.hero.at(0), 'said', { line: 'hero' })
+      match.room.sendToViewers(match.room.world.pet.at(0), 'said', { line: 'pet' })
+      player(2).team = 8
+    })
     await match.run(400)
     expect(lives()).toEqual(['10', '20,30', '20,30', '40'])
     expect([ann, bob, cat].map((one) => one.messages('said').length)).toEqual([2, 1, 0])
@@ -149,7 +151,7 @@ describe('a teamOnly field', () => {
 
   it('is in a recording, with the teams that its steps have read', async () => {
     const { match, player } = await fourPlayers()
-    player(3).team = 7
+    room.call(() => (player(3).team = 7))
     await match.run(100)
     const replay = new Replay(openJournal(match.recording(), game))
     const helps = new Set<unknown>()
@@ -164,7 +166,7 @@ describe('a teamOnly field', () => {
     const room = first.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby })
     const replica = second.host.runner.openReplica(room.backup.keyframe())
     const clients = [first.join(), first.join(), first.join()]
-    Object.assign(room.forRules.players.get(1) ?? {}, { team: 8 })
+    room.forRules.call(() => Object.assign(room.forRules.players.get(1) ?? {}, { team: 8 }))
     first.play(clients, 10, [])
     replica.replay(Number.POSITIVE_INFINITY)
     second.host.runner.restoreRoom('main', { epoch: SECOND, created: {}, standby: line() }, replica)

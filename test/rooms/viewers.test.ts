@@ -51,7 +51,7 @@ async function castle(interest: Interest<Castle> | undefined, more: Rules<Castle
 }
 
 const say = (room: Room, entity: Parameters<Room['despawn']>[0], line: string) =>
-  room.sendToViewers(entity, 'said', { line })
+  room.call(() => room.sendToViewers(entity, 'said', { line }))
 
 describe('an entity with an extent', () => {
   it('is seen once a part of its box is within the radius, and until all of it is beyond leaveRadius', {
@@ -192,7 +192,7 @@ describe('room.sendToViewers', () => {
 
   it('refuses what is no entity of this tick', async () => {
     const { match, act } = await castle(NEAR)
-    const rat = match.room.spawn('rat')
+    const rat = match.room.call(() => match.room.spawn('rat'))
     await act((room) => room.despawn(rat))
     expect(() => say(match.room, rat, 'late')).toThrow('needs an entity of this room and this tick')
     expect(() => say(match.room, undefined as never, 'none')).toThrow('needs an entity of this room and this tick')

@@ -12,10 +12,12 @@ import { withAnn } from './knights-lab.ts'
 import { hero, savingLab } from './saving-lab.ts'
 
 const pay = (from: Player, to: Player, gold: number) =>
-  hero.change([from, to], (a, b) => {
-    a.gold -= gold
-    b.gold += gold
-  })
+  room.call(() =>
+    hero.change([from, to], (a, b) => {
+      a.gold -= gold
+      b.gold += gold
+    }),
+  )
 
 async function market() {
   const rig = savingLab()
@@ -57,10 +59,12 @@ it('a change that cannot be saved whole changes no character', async () => {
   const circle: unknown[] = []
   circle.push(circle)
   const give = (item: unknown) => () =>
-    hero.change([ann.player, bob.player], (a, b) => {
-      a.gold = 0
-      b.bag.push(item)
-    })
+    room.call(() =>
+      hero.change([ann.player, bob.player], (a, b) => {
+        a.gold = 0
+        b.bag.push(item)
+      }),
+    )
   expect(give(Number.NaN)).toThrow('bag.0 is NaN')
   expect(give(undefined)).toThrow('bag.0 is undefined')
   expect(give({ at: new Date() })).toThrow('bag.0.at is a Date')
@@ -68,8 +72,8 @@ it('a change that cannot be saved whole changes no character', async () => {
   expect(give(circle)).toThrow('levels deep')
   expect(give('€'.repeat(22_000))).toThrow('TOO_LARGE')
   expect(() => pay(ann.player, ann.player, 1)).toThrow('same player twice')
-  expect(() => hero.change(ann.player, async (a) => a.gold++)).toThrow('async')
-  expect(() => hero.change(ann.player, () => pay(ann.player, bob.player, 1))).toThrow('within change')
+  expect(() => room.call(() => hero.change(ann.player, async (a) => a.gold++))).toThrow('async')
+  expect(() => room.call(() => hero.change(ann.player, () => pay(ann.player, bob.player, 1)))).toThrow('within change')
   expect(() => (hero.of(ann.player).bag as unknown[]).push(1)).toThrow(TypeError)
   expect([hero.of(ann.player), hero.of(bob.player)]).toEqual([hero.definition.initial, hero.definition.initial])
 })
@@ -78,14 +82,16 @@ it('what a change takes out of a character is ordinary data afterwards, and what
   const { ann, bob } = await market()
   const sword = { wear: 0, gems: ['ruby'] }
   let taken = sword
-  hero.change(ann.player, ({ bag }) => [bag.push(sword, sword), sword.wear++])
+  room.call(() => hero.change(ann.player, ({ bag }) => [bag.push(sword, sword), sword.wear++]))
   sword.wear = 9
-  hero.change([ann.player, bob.player], (a, b) => {
-    taken = a.bag[0] as typeof sword
-    b.bag.push(a.bag.pop())
-    Object(b.bag[0]).gems.push('opal')
-    expect([structuredClone(a), inspect(a.bag)]).toEqual([a, inspect([{ wear: 1, gems: ['ruby'] }])])
-  })
+  room.call(() =>
+    hero.change([ann.player, bob.player], (a, b) => {
+      taken = a.bag[0] as typeof sword
+      b.bag.push(a.bag.pop())
+      Object(b.bag[0]).gems.push('opal')
+      expect([structuredClone(a), inspect(a.bag)]).toEqual([a, inspect([{ wear: 1, gems: ['ruby'] }])])
+    }),
+  )
   taken.wear = 5
   hero.change(bob.player, ({ bag }) => bag.push(taken))
   expect([hero.of(ann.player).bag, hero.of(bob.player).bag]).toEqual([
@@ -99,14 +105,14 @@ it('what a change takes out of a character is ordinary data afterwards, and what
 
 it('a change keeps the rest of the character, and neither reads nor serializes it', async () => {
   const { ann } = await market()
-  hero.change(ann.player, ({ bag }) => bag.push({ item: 'sword' }, { item: 'shield' }))
+  room.call(() => hero.change(ann.player, ({ bag }) => bag.push({ item: 'sword' }, { item: 'shield' })))
   const { bag } = hero.of(ann.player)
   const stringify = vi.spyOn(JSON, 'stringify')
-  hero.change(ann.player, (own) => own.gold++)
+  room.call(() => hero.change(ann.player, (own) => own.gold++))
   const texts = stringify.mock.results.map(({ value }) => value).join()
   stringify.mockRestore()
   expect([hero.of(ann.player).bag === bag, texts.includes('sword')]).toEqual([true, false])
-  hero.change(ann.player, (own) => own.bag.shift())
+  room.call(() => hero.change(ann.player, (own) => own.bag.shift()))
   expect(hero.of(ann.player).bag[0]).toBe(bag[1])
 })
 
@@ -126,7 +132,7 @@ it('a change in a call that throws reaches neither the character nor a save', as
   await lab.run(3_000)
   const room = lab.host.rooms.get('main')
   const write = vi.spyOn(SaveSession.prototype, 'write')
-  room?.schedule('spend', 0)
+  room.call(() => room?.schedule('spend', 0))
   await lab.run(100)
   const writes = write.mock.calls.length
   write.mockRestore()
@@ -225,8 +231,8 @@ it('saved data whose migration fails, or makes it huge, is refused with the caus
 it('a character that `initial` has made too large loads, and may change, but not grow', async () => {
   const wordy = defineCharacter({ initial: { diary: '', notes: 'x'.repeat(9_000), gold: 10 } })
   const { player } = await savingLab(wordy, withAnn({ diary: 'x'.repeat(65_000) })).join('ann')
-  wordy.change(player, (data) => data.gold++)
-  expect(() => wordy.change(player, (data) => (data.gold *= 10))).toThrow('TOO_LARGE')
+  room.call(() => wordy.change(player, (data) => data.gold++))
+  expect(() => room.call(() => wordy.change(player, (data) => (data.gold *= 10)))).toThrow('TOO_LARGE')
   expect(wordy.of(player).gold).toBe(11)
 })
 
@@ -242,7 +248,9 @@ it.each(BAD_SCORES)('a change that causes %s in `boards` throws, and changes not
   const ranked = defineCharacter({ initial: { gold: 1 }, boards: ({ gold }) => ({ name: '', scores: scoresOf(gold) }) })
   const { join, events } = savingLab(ranked)
   const { player } = await join('ann')
-  expect(() => ranked.change(player, (data) => (data.gold = 4))).toThrow(/BAD_ARGUMENT.*(leaderboard|`boards`)/)
+  expect(() => room.call(() => ranked.change(player, (data) => (data.gold = 4)))).toThrow(
+    /BAD_ARGUMENT.*(leaderboard|`boards`)/,
+  )
   expect([ranked.of(player).gold, events()]).toEqual([1, []])
 })
 
@@ -265,7 +273,7 @@ it('a removed property stays away, and an added one comes, through releases and 
     const { lab, join } = savingLab(release, database)
     const { player } = await join('ann')
     const found = release.of(player)
-    release.change(player, edit)
+    room.call(() => release.change(player, edit))
     lab.host.close()
     await lab.run(100)
     return found
@@ -299,6 +307,8 @@ it.each([
   const ranked = defineCharacter({ initial: { gold: 1 }, boards })
   const { join, events } = savingLab(ranked)
   const { player } = await join('ann')
-  for (const gold of [2, 3]) ranked.change(player, (data) => (data.gold = gold))
+  room.call(() => {
+    for (const gold of [2, 3]) ranked.change(player, (data) => (data.gold = gold))
+  })
   expect(events()).toEqual(logged)
 })

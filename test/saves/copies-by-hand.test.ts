@@ -49,7 +49,7 @@ it('a badge that saturates shows a saved number, and limits neither the join nor
   const { player, knight } = await join('ann')
   expect(knight().gold).toBe(99)
   for (const gold of [2_000, 99]) {
-    character.change(player, (data) => Object.assign(data, { gold }))
+    room.call(() => character.change(player, (data) => Object.assign(data, { gold })))
     expect([character.of(player).gold, events()]).toEqual([gold, []])
   }
 })

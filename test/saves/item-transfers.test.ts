@@ -173,14 +173,18 @@ it('a despawned entity keeps its last values, and refuses writes to saved fields
   const { knight, player } = await join('ann')
   await lab.run(5_000)
   expect(room().stats.isResting).toBe(true)
-  const old = Object.assign(knight(), RICH, more)
-  room().despawn(old)
-  const fresh = room().spawn('knight', { owner: player.seat })
+  const old = room().call(() => Object.assign(knight(), RICH, more))
+  room().call(() => room().despawn(old))
+  const fresh = room().call(() => room().spawn('knight', { owner: player.seat }))
   for (const [name, value] of Object.entries({ ...NEW, yaw: 0, weight: 0 }))
-    expect(() => Reflect.set(old, name, value)).toThrow(`the saved field knight.${name} was written`)
-  for (const part of [() => (old.marks.cursed = false), () => (old.home.x = 0), () => old.bag.pop()])
+    expect(() => room().call(() => Reflect.set(old, name, value))).toThrow(`the saved field knight.${name} was written`)
+  for (const part of [
+    () => room().call(() => (old.marks.cursed = false)),
+    () => room().call(() => (old.home.x = 0)),
+    () => room().call(() => old.bag.pop()),
+  ])
     expect(part).toThrow('this entity is despawned')
-  fresh.bag.clear()
+  room().call(() => fresh.bag.clear())
   expect(toPlain(old)).toMatchObject({ ...RICH, ...more })
   expect(hero.of(player)).toEqual({ ...RICH, ...more, bag: [] })
 })
@@ -188,9 +192,9 @@ it('a despawned entity keeps its last values, and refuses writes to saved fields
 it('a player keeps its lists and strings through a long time without an entity', async () => {
   const { lab, room, join } = knightsLab({ ...declared, rests: false }, withAnn(RICH))
   const { knight, player } = await join('ann')
-  room().despawn(knight())
+  room().call(() => room().despawn(knight()))
   await lab.run(10_000)
-  expect(toPlain(room().spawn('knight', { owner: player.seat }))).toMatchObject(RICH)
+  expect(toPlain(room().call(() => room().spawn('knight', { owner: player.seat })))).toMatchObject(RICH)
 })
 
 const take = (knight: Knight, gold: number) => Object.assign(knight, { gold: knight.gold - gold })
@@ -236,7 +240,7 @@ it.each<[string, string, Looting]>([
   })
   expect(errors).toContain(cause)
   expect([[...room().world.knight], character.of(player)]).toEqual([[old], RICH])
-  old.gold = 5
+  room.call(() => (old.gold = 5))
   expect(character.of(player).gold).toBe(5)
 })
 
@@ -259,7 +263,7 @@ it.each<[string, Looting]>([
 it('a disowned entity has values of its own once the call has ended', async () => {
   const { old, player, errors } = await looted((_, knight) => (knight.owner = 0))
   expect([errors, old.gold, old.bag.length]).toEqual(['', 0, 0])
-  old.gold = 5
+  room.call(() => (old.gold = 5))
   expect(character.of(player)).toEqual(RICH)
 })
 
@@ -267,10 +271,12 @@ it.each(['despawned', 'left', 'kept'])('nothing can be taken from an entity much
   const { lab, room, join } = knightsLab({ ...declared, keepEntities: how === 'kept' }, withAnn(RICH))
   const [{ knight, player, page }] = [await join('ann'), await join('bob')]
   const old = knight()
-  if (how === 'despawned') room().despawn(old)
-  else void page.leave()
+  room().call(() => {
+    if (how === 'despawned') room().despawn(old)
+    else void page.leave()
+  })
   await lab.run(5_000)
-  expect(() => (old.gold -= 400)).toThrow(how === 'kept' ? 'OUT_OF_RANGE' : 'Take the loot before')
+  expect(() => room().call(() => (old.gold -= 400))).toThrow(how === 'kept' ? 'OUT_OF_RANGE' : 'Take the loot before')
   expect(character.of(player)).toEqual(RICH)
 })
 
@@ -282,10 +288,10 @@ it('a second entity that will be sorted before the holder cannot get values of i
   })
   const match = testMatch(game, { character: purse, savedFields })
   const { seat: owner } = await match.join()
-  match.room.spawn('egg', { owner })
+  match.room.call(() => match.room.spawn('egg', { owner }))
   await match.run(200)
-  expect(() => match.room.spawn('hero', { owner, gold: 7 })).toThrow('would overwrite it')
-  expect(() => (match.room.spawn('hero', { owner }).gold = 7)).toThrow('would overwrite it')
+  expect(() => match.room.call(() => match.room.spawn('hero', { owner, gold: 7 }))).toThrow('would overwrite it')
+  expect(() => match.room.call(() => (match.room.spawn('hero', { owner }).gold = 7))).toThrow('would overwrite it')
 })
 
 it('a call that reads a changed character and fails leaves nothing to save', async () => {
@@ -306,7 +312,7 @@ it('a call that reads a changed character and fails leaves nothing to save', asy
 it("a player's other entities keep their own values when they stay behind", async () => {
   const { lab, room, join } = knightsLab({ ...declared, keepEntities: true })
   const [ann] = [await join('ann'), await join('bob')]
-  const kept = [ann.knight(), room().spawn('knight', { owner: ann.player.seat, gold: 3 })]
+  const kept = [ann.knight(), room().call(() => room().spawn('knight', { owner: ann.player.seat, gold: 3 }))]
   void ann.page.leave()
   await lab.run(200)
   expect(kept.map(({ gold }) => gold)).toEqual([0, 3])
@@ -331,10 +337,13 @@ it.each(['move', 'kill'] as const)('respawns and a death in steps survive a %s',
   const rules: object = { character: purse, savedFields }
   const resumeRig = new ResumeRig(game, rules, { game, rules })
   const { client, player } = await resumeRig.join('ann')
-  resumeRig.room.spawn('hero', { owner: player.seat })
+  resumeRig.room.call(() => resumeRig.room.spawn('hero', { owner: player.seat }))
   // The steps of a silent player would wait for its inputs.
   resumeRig.owner?.server.play([client], 12)
   resumeRig[way]()
-  expect(toPlain(resumeRig.room.spawn('hero', { owner: player.seat }))).toMatchObject({ gold: 9, bag: { length: 9 } })
+  expect(toPlain(resumeRig.room.call(() => resumeRig.room.spawn('hero', { owner: player.seat })))).toMatchObject({
+    gold: 9,
+    bag: { length: 9 },
+  })
   expect(resumeRig.log).not.toMatch(/differ|determin/)
 })

@@ -25,7 +25,7 @@ async function release(
     /** Ends the match, wherever it runs. */
     saved() {
       yard.rig.run(4_500)
-      yard.room.close()
+      yard.room.call(() => yard.room.close())
       yard.rig.run(500)
       return stored(yard.store, 'ann')
     },
@@ -112,7 +112,7 @@ it('an upgrade function converts a copy in an unsaved field', async () => {
     next.gold = Number(old.gold) / 10
   }
   const match = await release(byHand(), { ...byHand(tenth), upgrade: { entities: { knight } } }, knights({}, 'two'))
-  match.knight().gold += 30
+  yard.room.call(() => (match.knight().gold += 30))
   match.yard.move()
   expect([match.hasMoved(), match.saved()]).toEqual([true, { ...RICH, gold: 103 }])
 })
@@ -129,7 +129,7 @@ it.each(['move', 'kill', 'restart'] as const)(
     const onJoin: KnightRules['onJoin'] = (room, player) =>
       room.spawn('knight', { owner: player.seat, hp: character.of(player).gold / 20 })
     const { yard, knight, saved } = await release({ character, onJoin }, { character: tenth })
-    knight().hp++
+    room.call(() => knight().hp++)
     yard.rig.run(200)
     yard[way]()
     expect([knight().hp, saved()]).toEqual([51, { ...RICH, gold: 100 }])

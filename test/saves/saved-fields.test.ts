@@ -10,7 +10,7 @@ it('fields of all kinds are saved, and come back after a crash', async () => {
   const { lab, join, database } = knightsLab()
   const { knight, player } = await join('ann')
   expect(toPlain(knight())).toMatchObject(NEW)
-  Object.assign(knight(), RICH)
+  room().call(() => Object.assign(knight(), RICH))
   await lab.run(2_200)
   expect([stored(database, 'ann'), character.of(player)]).toEqual([RICH, RICH])
   const again = await knightsLab(declared, withAnn(RICH)).join('ann')
@@ -24,18 +24,20 @@ it('of, change, boards and room.save agree with the fields at once, also in a re
   await lab.run(5_000)
   expect(room().stats.isResting).toBe(true)
   for (const length of [1, 2]) {
-    ann.knight().bag.push({ item: 'gem' })
+    room().call(() => ann.knight().bag.push({ item: 'gem' }))
     expect(hero.of(ann.player).bag).toHaveLength(length)
   }
-  hero.change([ann.player, bob.player], (from, to) => {
-    to.bag = from.bag.splice(0)
-    to.luck = 0.3
-    ann.knight().gold = 7
-  })
+  room().call(() =>
+    hero.change([ann.player, bob.player], (from, to) => {
+      to.bag = from.bag.splice(0)
+      to.luck = 0.3
+      ann.knight().gold = 7
+    }),
+  )
   expect([ann.knight(), bob.knight()].map(toPlain)).toMatchObject([{ bag: [], gold: 7 }, { bag: { length: 2 } }])
   expect([hero.of(bob.player).luck, bob.knight().luck]).toEqual([0.25, 0.25])
   await lab.run(5_000)
-  ann.knight().gold = 99
+  room().call(() => (ann.knight().gold = 99))
   const board = room()
     .save()
     .then(() => room().board('richest'))
@@ -47,30 +49,38 @@ it('a change that a field cannot hold, or that sets a field twice, changes nothi
   const { join } = knightsLab()
   const [ann, bob] = [await join('ann'), await join('bob')]
   const pay = () =>
-    character.change([ann.player, bob.player], (from, to) => {
-      from.gold = 0
-      to.gold = 5_001
-    })
+    room().call(() =>
+      character.change([ann.player, bob.player], (from, to) => {
+        from.gold = 0
+        to.gold = 5_001
+      }),
+    )
   expect(pay).toThrow('knight.gold cannot hold 5001')
   expect([ann.knight().gold, bob.knight().gold]).toEqual([10, 10])
-  expect(() => character.change(ann.player, (data) => [data.gold++, ann.knight().gold--])).toThrow('changed both')
+  expect(() => room().call(() => character.change(ann.player, (data) => [data.gold++, ann.knight().gold--]))).toThrow(
+    'changed both',
+  )
 })
 
 it('the values stay with the player, whatever happens to its entities', async () => {
   const { lab, room, join, events } = knightsLab({ ...declared, onJoin: () => {} }, withAnn(RICH))
   const [ann, bob] = [await join('ann'), await join('bob')]
   const gold = () => [ann, bob].map(({ player }) => character.of(player).gold)
-  const spawn = ({ player }: typeof ann) => room().spawn('knight', { owner: player.seat })
+  const spawn = ({ player }: typeof ann) => room().call(() => room().spawn('knight', { owner: player.seat }))
   const first = spawn(ann)
   expect([first.gold, events()]).toEqual([1_000, []])
   const second = spawn(ann)
-  first.gold = 900
-  room().despawn(first)
+  room().call(() => {
+    first.gold = 900
+    room().despawn(first)
+  })
   await lab.run(100)
   expect([second.gold, second.bag.length, gold()]).toEqual([900, 2, [900, 10]])
   const own = spawn(bob)
-  second.gold = 800
-  second.owner = bob.player.seat
+  room().call(() => {
+    second.gold = 800
+    second.owner = bob.player.seat
+  })
   await lab.run(100)
   expect([character.of(bob.player).gold, second.gold, second.bag.length, own.gold]).toEqual([10, 10, 0, 0])
   expect([spawn(ann).gold, gold()]).toEqual([800, [800, 10]])
@@ -112,7 +122,7 @@ it.each(['leaves', 'is stopped', 'crashes'])('a kept entity has no copy after it
   const rules = { ...declared, lasting: true, keepEntities: true }
   const before = knightsLab(rules, withAnn(RICH))
   const ann = await before.join('ann')
-  ann.knight().hp = 42
+  room().call(() => (ann.knight().hp = 42))
   void before.room().save()
   await before.lab.run(200)
   expect(ann.knight().gold).toBe(1_000)

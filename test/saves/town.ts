@@ -41,10 +41,12 @@ export const townRules = defineRules(town, {
 export function drop(room: TownRoom, worth: number, character = purse): void {
   const [player] = room.players.values()
   if (player === undefined) throw new Error('the room has no player')
-  character.change(player, (data) => {
-    data.gold -= worth
+  room.call(() => {
+    character.change(player, (data) => {
+      data.gold -= worth
+    })
+    room.spawn('coin', { worth })
   })
-  room.spawn('coin', { worth })
 }
 
 export const coinsIn = (room: TownRoom) => [...room.world.coin].map(({ worth }) => worth)

@@ -22,8 +22,10 @@ async function sleepingTable(graceMs = 3 * DAY_MS) {
   const { match, sit } = table
   const clients = [await sit('ann'), await sit('bob', { options: { name: 'Bob' } })]
   const bob = match.room.players.get(2)
-  bob.attributes.score = 5
-  bob.team = 2
+  match.room.call(() => {
+    bob.attributes.score = 5
+    bob.team = 2
+  })
   for (const client of clients) client.disconnect()
   await match.run(150_000)
   expect(() => match.room).toThrow('has no room')

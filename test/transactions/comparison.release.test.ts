@@ -8,11 +8,11 @@ describe('the comparison', () => {
   /** These change nothing that outlasts their call. `setLevel` throws in a running room. */
   const WITHOUT_TRACE = /raycast|contacts|StepContext.*andom|setLevel/
   const REFUSED_IN_RULES = /until it is full|beyond the edge/
-  const WATCH: Call = { kind: 'message', stretches: [[['Player.watch', 0]]], ending: 'returns', pauseTicks: 1 }
+  const WATCH: Call = { kind: 'message', operations: [['Player.watch', 0]], ending: 'returns', pauseTicks: 1 }
 
   async function notesOf(kind: Kind, room: Scenario['room'], ...names: string[]): Promise<string[]> {
-    const call: Call = { kind, stretches: [names.map((name) => [name, 2])], ending: 'returns' }
-    const { notes } = await play({ ...everything(kind), room, calls: [WATCH, { ...WATCH, stretches: [[]] }, call] })
+    const call: Call = { kind, operations: names.map((name) => [name, 2]), ending: 'returns' }
+    const { notes } = await play({ ...everything(kind), room, calls: [WATCH, { ...WATCH, operations: [] }, call] })
     return notes.filter((note) => !/^\d+: call /.test(note))
   }
 

@@ -152,6 +152,7 @@ export const IN_RULES: Operations<RulesScope> = {
   'Room.effect, with a key': ({ room }, n) => [0, 1, 2].map((at) => room.effect('pay', n + at, { key: `k${n % 2}` })),
   'Room.effect, that answers': ({ room }, n) => room.effect('order', n),
   'Room.effect, that answers to a character': ({ room, player }, n) => room.effect('order', n, { player: player(n) }),
+  'Room.call': ({ room, keep }, n) => room.call(() => keep(room.spawn('chest', chestOf(n)))),
   'Room.save': ({ room }) => void room.save(),
   'Room.rate': ({ room }, n) => room.rate(n % 2 ? [1, 2] : [2, 1]),
   'Room.random': ({ room }) => room.random(),

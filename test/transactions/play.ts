@@ -8,7 +8,6 @@ import type { ServerRoom } from '../../server/src/features/server-room.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import type { RoomReplica } from '../../server/src/room/backup/room-replica.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
-import { openStretches } from '../../server/src/room/rules/async-stretches.ts'
 import type { RoomState } from '../../server/src/room/state/replicated-state-api.ts'
 import { type Game, game, steps, TICK_MS } from './game.ts'
 import { type Notes, ObservedClient, SPECTATOR } from './observed-client.ts'
@@ -45,7 +44,7 @@ export async function play(scenario: Scenario, leftOut?: Failures): Promise<Outc
 }
 
 async function runMicrotasks(): Promise<void> {
-  for (let task = 0; task < MICROTASKS || openStretches.count > 0; task++) await undefined
+  for (let task = 0; task < MICROTASKS; task++) await undefined
 }
 
 class Play implements Notes {
@@ -57,7 +56,6 @@ class Play implements Notes {
   readonly #lastNotes = new Map<string, string>()
   readonly #faults = new Set<string>()
   readonly #records: TickRecord[] = []
-  readonly #lonePauses: (() => void)[] = []
   readonly #main: ServerRoom
   #replica: RoomReplica | undefined
   #ticks = 0
@@ -67,8 +65,6 @@ class Play implements Notes {
     const note = (what: string, value: unknown) => this.note(what, value)
     const wait = (ms = 1.5 * TICK_MS) =>
       new Promise<void>((resolve) => this.#lab.scheduler.at(this.#lab.scheduler.now() + ms, resolve))
-    const pause = (isAlone: boolean) =>
-      isAlone ? wait().then(() => new Promise<void>((resolve) => this.#lonePauses.push(resolve))) : wait()
     const random = new SeededRandom(1)
     const entropy = {
       count: 0,
@@ -79,7 +75,7 @@ class Play implements Notes {
     }
     const script = new Script(calls, leftOut, {
       note,
-      pause,
+      pause: wait,
       onUndo: (run) => this.#main.match.transaction.onUndo(run),
       entropy,
       fault: (what) => this.#faults.add(what),
@@ -155,7 +151,7 @@ class Play implements Notes {
     const { finished } = this.#room.attributes
     if (new Set(finished).size < finished.length) this.#faults.add(`a command has finished twice: ${finished}`)
     expectAll('onDispose', 'onUnload', 'onRestore')
-    if (!this.#main.match.isOver) this.#room.close()
+    if (!this.#main.match.isOver) this.#room.call(() => this.#room.close())
     await this.#pass(TICKS.end)
     if (room === 'persistent') {
       this.#join('ann', MAIN)
@@ -217,10 +213,6 @@ class Play implements Notes {
       for (let ms = 0; ms < TICK_MS; ms += STEP_MS) {
         scheduler.runUntil(scheduler.now() + STEP_MS)
         await runMicrotasks()
-        for (const end of this.#lonePauses.splice(0)) {
-          end()
-          await runMicrotasks()
-        }
       }
       this.#ticks++
       this.#observe()
@@ -250,13 +242,8 @@ class Play implements Notes {
     if (replica.diverged !== undefined) this.#faults.add('the replica differs')
     const world = replica.match.sim.world.byName as unknown as WorldView<Game>
     this.noteChange('replica', { ...plainWorld(world), hash: replica.hash() })
-    // A failed call may have left a copy of a character in the rules' own variables, so its use still counts.
-    const lasting = ['isUsed']
-    // While any function waits, even a failed one, all uses and writes count as one call's. The twin's does not wait.
-    if (this.#scenario.calls.some(({ ending }) => ending === 'awaits')) lasting.push('mayExist')
-    const undoable = (key: string, value: unknown) => (lasting.includes(key) ? undefined : value)
     for (const [name, state] of Object.entries<RoomState>(ROOM_STATES)) {
-      const rows = replica.stateTables.rowsOf(state).map((row) => JSON.stringify(row, undoable))
+      const rows = replica.stateTables.rowsOf(state).map((row) => JSON.stringify(row))
       this.noteChange(
         `replica's ${name}`,
         (UNORDERED.includes(name) ? rows.sort() : rows).map((row) => JSON.parse(row)),

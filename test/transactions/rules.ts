@@ -41,16 +41,13 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
     lasting: setting === 'persistent',
     rests: false,
     ...(hasInterest && { interest: { grid: { radius: 60, around: ['hero'] as const } } }),
-    onCreate(room) {
-      furnish(room, script)
-      return script.hook('onCreate', room)
-    },
-    onJoin(room, player) {
-      const hero = room.spawn('hero', { owner: player.seat, x: player.seat })
-      if (room.ranked === undefined) player.team = 1 + (player.seat % 2)
-      if (player.identity !== 'guest') script.keep(`onJoin ${player.identity}`, room, [hero])
-      return script.hook('onJoin', room)
-    },
+    onCreate: (room) => script.hook('onCreate', room, () => furnish(room, script)),
+    onJoin: (room, player) =>
+      script.hook('onJoin', room, () => {
+        const hero = room.spawn('hero', { owner: player.seat, x: player.seat })
+        if (room.ranked === undefined) player.team = 1 + (player.seat % 2)
+        if (player.identity !== 'guest') script.keep(`onJoin ${player.identity}`, room, [hero])
+      }),
     onRestore: hook('onRestore'),
     onLeave: hook('onLeave'),
     onDisconnect: hook('onDisconnect'),
@@ -70,13 +67,7 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
         else if (kind === 'repeating timer') room.scheduleEvery('run', 2 * TICK_MS, call)
         else room.effect('run', call, kind === 'answer' ? {} : { player })
       },
-      ask(room, _player, { call }) {
-        const { size } = script.failures
-        const running = script.rules(call, room)
-        // Behind `then`, the error of the first stretch would come after that stretch has committed.
-        if (script.failures.size > size) return running as Promise<never>
-        return running instanceof Promise ? running.then(() => ({ value: 1 })) : { value: 1 }
-      },
+      ask: (room, _player, { call }) => script.rules(call, room, () => ({ value: 1 })) as { value: number },
     },
     commands: {
       run: (room, { call }) => script.rules(call, room),
@@ -94,7 +85,7 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
     answers: {
       order: (room, { id, player, result }) =>
         void room.broadcast('told', { line: `${result} ${player?.seat} ${id.slice(-8)}` }),
-      run: (room, { data }) => void script.rules(data, room),
+      run: (room, { data }) => script.rules(data, room) as undefined,
     },
   })
 }

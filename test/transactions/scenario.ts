@@ -52,14 +52,31 @@ export const OTHER_RULES =
 
 export type Operation = readonly [name: string, n: number]
 
+/**
+ * How a rule gets to its operations. Only the first three are allowed, and the others must change nothing.
+ * - `async`: it waits, and returns the function that has them. `async twice`: that function does the same.
+ * - `wrapped`: an `async` function calls it. `helper`: a plain function returns the promise of an `async` helper.
+ * - `late`: it runs them after an `await`.
+ */
+export const FORMS = ['synchronous', 'async', 'async twice', 'wrapped', 'helper', 'late'] as const
+export type Form = (typeof FORMS)[number]
+
+/** An answer may not wait at all, and a step cannot. */
+export function formsOf(kind: Kind): readonly Form[] {
+  const { rule, isNeverAsync } = kindOf(kind)
+  if (rule === undefined) return ['synchronous']
+  return isNeverAsync ? ['synchronous', 'helper'] : FORMS
+}
+
 export interface Call {
   readonly kind: Kind
   /** What the step does that sends a command. */
   readonly before?: readonly Operation[]
-  /** With several, the function is `async`, and awaits between them. */
-  readonly stretches: readonly (readonly Operation[])[]
-  /** What follows the last operation. `awaits`: it changes saved data and awaits, which undoes the stretch. */
-  readonly ending: 'returns' | 'throws' | 'awaits'
+  readonly operations: readonly Operation[]
+  /** `synchronous` by default. */
+  readonly form?: Form
+  /** What follows the last operation. */
+  readonly ending: 'returns' | 'throws'
   /** If true, the call goes on after an operation has thrown. */
   readonly catches?: boolean
   /** Picks the client that causes the call. */
@@ -89,13 +106,13 @@ function operations(names: readonly string[]): fc.Arbitrary<Operation[]> {
 }
 
 function callOf(kind: Kind): fc.Arbitrary<Call> {
-  const { rule, place, isNoticed, isNeverAsync } = kindOf(kind)
-  const stretch = operations(rule === undefined ? STEP_OPERATIONS : RULES_OPERATIONS)
+  const { rule, place } = kindOf(kind)
   return fc.record({
     kind: fc.constant(kind),
     before: rule !== undefined && place !== undefined ? operations(STEP_OPERATIONS) : fc.constant([]),
-    stretches: fc.oneof(fc.tuple(stretch), fc.array(stretch, { minLength: 1, maxLength: isNeverAsync ? 1 : 3 })),
-    ending: fc.constantFrom<Call['ending']>('returns', 'throws', isNoticed ? 'throws' : 'awaits'),
+    operations: operations(rule === undefined ? STEP_OPERATIONS : RULES_OPERATIONS),
+    form: fc.constantFrom<Form>('synchronous', ...formsOf(kind)),
+    ending: fc.constantFrom<Call['ending']>('returns', 'throws'),
     catches: fc.boolean(),
     by: fc.nat(3),
     pauseTicks: fc.constantFrom(0, 0, 1, 2, 5),
@@ -114,11 +131,11 @@ export function everything(kind: Kind): Scenario {
   const { rule, place } = kindOf(kind)
   const all = (names: readonly string[]) => names.map((name, at): Operation => [name, at % 100])
   const before = rule !== undefined && place !== undefined ? all(STEP_OPERATIONS) : []
-  const stretches = [all(rule === undefined ? STEP_OPERATIONS : RULES_OPERATIONS)]
+  const operations = all(rule === undefined ? STEP_OPERATIONS : RULES_OPERATIONS)
   const next = all(['Room.spawn', 'Room.schedule', 'Room.effect', 'Character.change', 'List.push', 'Room.attributes'])
   const calls: Call[] = [
-    { kind, before, stretches, ending: 'throws', catches: true, pauseTicks: 4 },
-    { kind: 'message', stretches: [next], ending: 'returns', by: 1 },
+    { kind, before, operations, ending: 'throws', catches: true, pauseTicks: 4 },
+    { kind: 'message', operations: next, ending: 'returns', by: 1 },
   ]
   return { room: roomFor(kind) ?? 'ordinary', hasInterest: false, development: false, calls }
 }

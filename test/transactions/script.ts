@@ -1,5 +1,5 @@
 /**
- * Runs the calls of a scenario, and notes what they see. The script of the *twin* gets the list of stretches that have
+ * Runs the calls of a scenario, and notes what they see. The script of the *twin* gets the list of calls that have
  * failed in the first run, and leaves out their operations.
  */
 import { type Player, type StepContext, toPlain, type ViewOf, type WorldView } from 'tickmesh'
@@ -11,7 +11,7 @@ import { type Call, type Kind, kindOf, type Operation } from './scenario.ts'
 const BUG = 'a scripted bug'
 
 /**
- * For each run of a stretch that has failed, how many random numbers it has drawn. `room.random()` is not rewound, so that
+ * For each run of a call that has failed, how many random numbers it has drawn. `room.random()` is not rewound, so that
  * a retry does not draw the unlucky number again. Nor is the server's source of ids.
  */
 export type Failures = Map<string, { readonly ofRoom: number; readonly ofServer: number }>
@@ -19,14 +19,14 @@ export type Failures = Map<string, { readonly ofRoom: number; readonly ofServer:
 interface Ground {
   note(what: string, value: unknown): void
   fault(what: string): void
-  /** Resolves between two ticks: with the other waits that end then, or in a turn of the event loop of its own. */
-  pause(isAlone: boolean): Promise<void>
+  /** Resolves between two ticks. */
+  pause(): Promise<void>
   /** Calls `run` if the main room's open transaction is undone. */
   onUndo(run: () => void): void
   readonly entropy: { count: number; draw(): number }
 }
 
-/** What one run of a stretch has got. */
+/** What one run of a call has got. */
 interface Gains {
   readonly results: unknown[]
   readonly entities: Entity[]
@@ -35,6 +35,9 @@ interface Gains {
   /** The room whose later calls use these objects. */
   room?: Room<Game>
 }
+
+/** What the rule does beside its operations, such as the spawn of `onJoin`. Returns the rule's result. */
+type Usual = () => unknown
 
 const OPERATIONS = { ...IN_WORLD, ...IN_STEPS, ...IN_RULES }
 
@@ -51,7 +54,7 @@ export class Script {
   readonly begun = new Set<number>()
   /** The operations that have run without a throw of their own. */
   readonly succeeded = new Set<string>()
-  /** The entities that failed stretches have spawned. */
+  /** The entities that failed calls have spawned. */
   readonly undoneEntities: Entity[] = []
   /** True while a replica repeats a tick. */
   isReplaying = false
@@ -59,7 +62,7 @@ export class Script {
   readonly #leftOut: Failures | undefined
   readonly #ground: Ground
   readonly #runs = new Map<string, number>()
-  /** By stretch, because a tick's steps and commands may run again. Only their last run counts. */
+  /** By call, because a tick's steps and commands may run again. Only their last run counts. */
   readonly #gains = new Map<string, Gains>()
   /** The calls that wait for their hook or step. A step then keeps its call for that tick. */
   readonly #due: { readonly call: number; tick?: number; id?: number | undefined }[] = []
@@ -80,58 +83,77 @@ export class Script {
   }
 
   /** Runs the next call that waits for this hook. */
-  hook(kind: Kind, room: Room<Game>): unknown {
+  hook(kind: Kind, room: Room<Game>, usual: Usual = () => {}): unknown {
     const due = this.#due.find(({ call }) => this.#calls[call]?.kind === kind && !this.begun.has(call))
-    return due && this.rules(due.call, room)
+    return due === undefined ? usual() : this.rules(due.call, room, usual)
   }
 
   /** The retry of a call does nothing, unless it is a command. */
-  rules(index: number, room: Room<Game>): unknown {
+  rules(index: number, room: Room<Game>, usual: Usual = () => {}): unknown {
     const call = this.#calls[index]
-    if (call === undefined || (this.begun.has(index) && kindOf(call.kind).rule !== 'commands')) return
+    const isCommand = call !== undefined && kindOf(call.kind).rule === 'commands'
+    if (call === undefined || (this.begun.has(index) && !isCommand)) return usual()
     this.begun.add(index)
-    const run = this.#countRun(`${index}`)
-    if (call.stretches.length > 1 || call.ending === 'awaits') return this.#runAsync(index, run, call, room)
-    return void this.#runStretch(`${index}/0`, run, call, 0, room)
-  }
-
-  async #runAsync(index: number, run: number, call: Call, room: Room<Game>): Promise<void> {
-    // Such a failure is known only some promises later. The manual lets it fail the functions that wake with it.
-    const isAlone = call.kind === 'request' || call.ending === 'awaits'
-    for (const at of call.stretches.keys()) {
-      if (at > 0) await this.#ground.pause(isAlone)
-      if (!this.#runStretch(`${index}/${at}`, run, call, at, room)) return
+    const { form = 'synchronous' } = call
+    const isLater = form.startsWith('async') || form === 'late'
+    const key = `${index}/${isLater ? 'later' : 'at once'}/${this.#countRun(`${index}`)}`
+    const write = () => {
+      const result = usual()
+      this.#runOperations(index, key, call, room)
+      // A command that is undone with its tick's steps must not go on beside its second run.
+      if (isCommand && isLater) room.attributes.finished.push(index)
+      return result
     }
-    if (call.ending === 'awaits') await this.#ground.pause(isAlone)
-    // A command that is undone with its tick's steps must not go on beside its second run.
-    else if (kindOf(call.kind).rule === 'commands')
-      room.setAttributes({ finished: [...room.attributes.finished, index] })
+    const after = async (next: () => unknown) => {
+      await this.#ground.pause()
+      return next
+    }
+    if (form === 'async') return after(write)
+    if (form === 'async twice') return after(() => after(write))
+    if (form === 'late')
+      return this.#ground
+        .pause()
+        .then(() => this.#writeLate(key, call, room))
+        .then(() => usual)
+    // The twin of a call that is undone for its promise returns none.
+    if (form === 'synchronous' || this.#leftOut?.has(key)) return write()
+    const helper = async () => write()
+    return form === 'helper' ? helper() : (async () => await helper())()
   }
 
-  /** Returns false if the stretch is left out. */
-  #runStretch(stretch: string, run: number, call: Call, at: number, room: Room<Game>): boolean {
-    const key = `${stretch}/${run}`
+  /** Every write must throw, so the twin makes none. `room.call` is allowed here, and a save is no write. */
+  #writeLate(key: string, { operations }: Call, room: Room<Game>): void {
+    if (this.#leftOut !== undefined) return void this.#leaveOut(key, room)
+    const gains = noGains()
+    const { count } = this.#ground.entropy
+    const writes = operations.filter(([name]) => name !== 'Room.call' && name !== 'Room.save')
+    this.#operate(writes, { catches: true }, this.#rulesScope(room, gains), gains)
+    this.failures.set(key, { ofRoom: gains.draws, ofServer: this.#ground.entropy.count - count })
+  }
+
+  /** Returns whether the call has failed in the first run. It then only draws the same random numbers. */
+  #leaveOut(key: string, room: Room<Game>): boolean {
     const draws = this.#leftOut?.get(key)
-    if (draws !== undefined) {
-      // A later stretch reads before its first change opens its transaction. That brings the characters' rows up to date.
-      if (at > 0) this.seenBy(room)
-      for (let drawn = 0; drawn < draws.ofRoom; drawn++) room.random()
-      for (let drawn = 0; drawn < draws.ofServer; drawn++) this.#ground.entropy.draw()
+    if (draws === undefined) return false
+    for (let drawn = 0; drawn < draws.ofRoom; drawn++) room.random()
+    for (let drawn = 0; drawn < draws.ofServer; drawn++) this.#ground.entropy.draw()
+    return true
+  }
+
+  #runOperations(index: number, key: string, call: Call, room: Room<Game>): void {
+    if (this.#leaveOut(key, room)) {
       if (kindOf(call.kind).isNoticed) throw new Error(BUG)
-      return false
+      return
     }
-    const ending = at === call.stretches.length - 1 ? call.ending : 'returns'
-    const operations = (call.stretches[at] ?? []).filter(([name]) => ending !== 'awaits' || name !== 'Room.save')
-    this.#attempt(stretch, key, ending, (gains) => {
-      const scope = this.#rulesScope(room, gains)
+    const returnsPromise = call.form === 'wrapped' || call.form === 'helper'
+    this.#attempt(`${index}`, key, returnsPromise ? 'is undone' : call.ending, (gains) => {
       gains.room = room
       gains.results.push(this.seenBy(room))
-      // The server also undoes a command that changes a persistent world and then awaits. What that has seen never counts.
-      if (at === 0 && kindOf(call.kind).rule === 'commands') this.#ground.onUndo(() => gains.results.splice(0))
-      this.#operate(operations, call, scope, gains)
-      if (ending === 'awaits') character.change(scope.player(0), (own) => own.fame++)
+      if (kindOf(call.kind).rule === 'commands') this.#ground.onUndo(() => gains.results.splice(0))
+      // Without a write, such a call would be allowed.
+      if (returnsPromise) room.attributes.round++
+      this.#operate(call.operations, call, this.#rulesScope(room, gains), gains)
     })
-    return true
   }
 
   step(place: StepPlace, ctx: StepContext<Game>, id?: number, pressed?: number): void {
@@ -140,13 +162,14 @@ export class Script {
     if (index === undefined || call === undefined) return
     const isCommand = kindOf(call.kind).rule !== undefined
     const operate = (gains: Gains) =>
-      this.#operate((isCommand ? call.before : call.stretches[0]) ?? [], call, this.#stepScope(ctx, gains), gains)
+      this.#operate((isCommand ? call.before : call.operations) ?? [], call, this.#stepScope(ctx, gains), gains)
     if (this.isReplaying) return operate(noGains())
     const key = `${index}/step/${this.#countRun(`${index}/step`)}`
     if (this.#leftOut?.has(key)) throw new Error(BUG)
     if (!isCommand) this.begun.add(index)
     // A command that throws takes its step with it.
-    const isDropped = isCommand && [...(this.#leftOut?.keys() ?? [])].some((failed) => failed.startsWith(`${index}/0/`))
+    const isDropped =
+      isCommand && [...(this.#leftOut?.keys() ?? [])].some((failed) => failed.startsWith(`${index}/at once/`))
     if (!isDropped) this.#attempt(undefined, key, isCommand ? 'returns' : call.ending, operate)
     if (isCommand) ctx.command('run', { call: index })
   }
@@ -165,7 +188,12 @@ export class Script {
     return run
   }
 
-  #attempt(stretch: string | undefined, key: string, ending: Call['ending'], operate: (gains: Gains) => void): void {
+  #attempt(
+    name: string | undefined,
+    key: string,
+    ending: Call['ending'] | 'is undone',
+    operate: (gains: Gains) => void,
+  ): void {
     const gains = noGains()
     const { entropy } = this.#ground
     const { count } = entropy
@@ -173,18 +201,18 @@ export class Script {
     try {
       operate(gains)
       if (ending === 'throws') throw new Error(BUG)
-      hasFailed = ending === 'awaits'
+      hasFailed = ending === 'is undone'
     } finally {
       if (hasFailed) {
         this.failures.set(key, { ofRoom: gains.draws, ofServer: entropy.count - count })
         this.undoneEntities.push(...gains.entities)
       }
-      if (stretch !== undefined && hasFailed) this.#gains.delete(stretch)
-      else if (stretch !== undefined) this.#gains.set(stretch, gains)
+      if (name !== undefined && hasFailed) this.#gains.delete(name)
+      else if (name !== undefined) this.#gains.set(name, gains)
     }
   }
 
-  #operate(operations: readonly Operation[], { catches }: Call, scope: Scope, gains: Gains): void {
+  #operate(operations: readonly Operation[], { catches }: Pick<Call, 'catches'>, scope: Scope, gains: Gains): void {
     for (const [name, n] of operations) {
       try {
         gains.results.push([name, OPERATIONS[name]?.(scope as RulesScope & StepScope, n)])
@@ -198,10 +226,10 @@ export class Script {
     }
   }
 
-  /** Notes the results of the stretches that have committed since the last call. Call it between ticks. */
+  /** Notes the results of the calls that have committed since the last time. Call it between ticks. */
   noteResults(): void {
-    for (const [stretch, { results }] of this.#gains)
-      for (const result of results.splice(0)) this.#ground.note(`call ${stretch}`, result)
+    for (const [name, { results }] of this.#gains)
+      for (const result of results.splice(0)) this.#ground.note(`call ${name}`, result)
   }
 
   /** All that the rules can read. */

@@ -205,7 +205,7 @@ describe('a press', () => {
     const rules = {
       rests: false,
       onJoin: (room, { seat }) => ['hero', 'pet'].map((type) => room.spawn(type, { owner: seat })).length,
-      commands: { deliver: (room, { to, item }) => deliver(item, () => room.find(to).items++, room) },
+      commands: { deliver: (room, { to, item }) => deliver(item, () => room.call(() => room.find(to).items++), room) },
     }
     return scriptedMatch(game, rules, script, { server })
   }
@@ -318,7 +318,9 @@ describe('monsters', () => {
     const rules = { onCreate, commands: { fail: mistake, ...commands } }
     const match = await scriptedMatch(game, rules, () => ({}), { server: { development: false } })
     const room = match.lab.host.rooms.get('main')
-    for (const isBad of spawns) room.spawn('monster', { isBad: isBad * BAD })
+    room.call(() => {
+      for (const isBad of spawns) room.spawn('monster', { isBad: isBad * BAD })
+    })
     const firstTick = match.match.tick + 1
     const ages = () => [...match.world.monster].map(({ age }) => age)
     const until = (ticks) => match.lab.runUntil(() => match.match.tick >= firstTick + ticks - 1, 60_000)
@@ -334,9 +336,9 @@ describe('monsters', () => {
       [0, 1, 3, 7, 15, 31],
       [0, 40],
     ])
-    match.world.monster.at(0).isBad = 0
+    room.call(() => (match.world.monster.at(0).isBad = 0))
     await until(70)
-    match.world.monster.at(0).isBad = 1
+    room.call(() => (match.world.monster.at(0).isBad = 1))
     await until(74)
     expect([rerunTicks().slice(6), all()]).toEqual([
       [70, 71, 73],

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'
 import { expectUndone } from './expect-undone.ts'
 import { IN_RULES, IN_STEPS, IN_WORLD, READ_ONLY } from './operations.ts'
-import { ALL_KINDS, type Call, everything, kindOf, OTHER_RULES, type Scenario, scenarios } from './scenario.ts'
+import { ALL_KINDS, type Call, everything, formsOf, kindOf, OTHER_RULES, type Scenario, scenarios } from './scenario.ts'
 
 /** `npm run check` keeps this list equal to the sources. The client's `Room` comes before the server's. */
 const PUBLIC_NAMES = readFileSync(new URL('../../scripts/checks/public-names.txt', import.meta.url), 'utf8').split('\n')
@@ -44,10 +44,13 @@ describe('a call that throws has changed nothing', () => {
   ]
 
   // The kinds take turns in the settings.
-  it.each(ALL_KINDS)('in another setting, and in a later stretch if %s can have one', async (kind) => {
+  const inEachForm = ALL_KINDS.flatMap((kind) => formsOf(kind).map((form) => [kind, form] as const))
+  it.each(inEachForm)('in another setting, in %s, if that is %s', async (kind, form) => {
     const scenario = { ...everything(kind), ...SETTINGS[ALL_KINDS.indexOf(kind) % SETTINGS.length] }
-    const later = scenario.calls.map((call): Call => ({ ...call, stretches: [[['Room.emit', 1]], ...call.stretches] }))
-    await expectUndone(kindOf(kind).isNeverAsync ? scenario : { ...scenario, calls: later })
+    // These forms must fail without a throw of their own.
+    const ending = form === 'wrapped' || form === 'helper' ? 'returns' : 'throws'
+    const calls = scenario.calls.map((call, at): Call => (at === 0 ? { ...call, form, ending } : call))
+    await expectUndone({ ...scenario, calls })
   })
 
   it('at any point of any sequence of calls', () =>

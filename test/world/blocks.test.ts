@@ -95,7 +95,7 @@ describe('lists, records, texts and grids in a match', () => {
     for (const rules of [painterRules, { ...painterRules, interest: NEAR }]) {
       const match = testMatch(painters, rules)
       const seen = viewOf(await match.join())
-      match.room.world.ground.set(255, 155, 8)
+      match.room.call(() => match.room.world.ground.set(255, 155, 8))
       await match.run(500)
       cells.show(seen.view.ground)
       farCells.push(drawn.get('255,155'))

@@ -14,7 +14,7 @@ describe.each(MODES)('in $mode, a kept entity', ({ development }) => {
     const hero = present(room.world.hero.ownedBy(2))
     first.page.leave()
     await lab.run(500)
-    hero.health -= 30
+    room.call(() => (hero.health -= 30))
     await lab.run(500)
     expect(page.debug.server.hero.ownedBy(2)).toBe(kept[1])
     expect(view.hero.ownedBy(2)).toBe(kept[0])
@@ -30,10 +30,16 @@ describe.each(MODES)('in $mode, a kept entity', ({ development }) => {
       home.x = 9
     }
     const { lab, room } = await playQuarry(development, { timers: { change } })
-    const [before, rock, after] = [room.spawn('rock'), room.spawn('rock', ROCK), room.spawn('rock')]
+    const [before, rock, after] = [
+      room.call(() => room.spawn('rock')),
+      room.call(() => room.spawn('rock', ROCK)),
+      room.call(() => room.spawn('rock')),
+    ]
     const { marks, ores, home } = rock
-    room.schedule('change', 200)
-    room.despawn(before)
+    room.call(() => {
+      room.schedule('change', 200)
+      room.despawn(before)
+    })
     await lab.run(400)
     expect(toPlain(rock)).toMatchObject({ marks: { wet: true, hot: true }, ores: [3, 4, 5], home: { x: 9 } })
     expect(toPlain(after)).toMatchObject({ marks: { wet: false, hot: false }, ores: [], home: { x: 0 } })
@@ -41,35 +47,37 @@ describe.each(MODES)('in $mode, a kept entity', ({ development }) => {
 
   it('keeps its last values for good once it is despawned, and changes no other entity', async () => {
     const { lab, room, first } = await playQuarry(development)
-    const rock = room.spawn('rock', ROCK)
+    const rock = room.call(() => room.spawn('rock', ROCK))
     await lab.run(400)
     const shown = first.view.rock.at(0)
     const { id } = rock
-    room.despawn(rock)
+    room.call(() => room.despawn(rock))
     for (let size = 0; size < 40; size++) {
-      const other = room.spawn('rock', { size, ores: [size], label: `${size}` })
+      const other = room.call(() => room.spawn('rock', { size, ores: [size], label: `${size}` }))
       await lab.run(200)
-      room.despawn(other)
+      room.call(() => room.despawn(other))
     }
-    const last = room.spawn('rock', { size: 1 })
+    const last = room.call(() => room.spawn('rock', { size: 1 }))
     await lab.run(100)
     for (const gone of [rock, shown]) expect(toPlain(gone)).toMatchObject({ ...ROCK, id, alive: false })
-    const write = () => Object.assign(rock, { size: 99 })
+    const write = () => room.call(() => Object.assign(rock, { size: 99 }))
     expect(write).toThrow(expect.objectContaining({ code: 'READ_ONLY' }))
-    room.despawn(rock)
+    room.call(() => room.despawn(rock))
     expect([rock.size, last.size, last.alive]).toEqual([40, 1, true])
   })
 
   it('explains why it cannot be written once it is despawned', async () => {
     const { room } = await playQuarry(development)
-    const rock = room.spawn('rock', ROCK)
-    room.despawn(rock)
-    expect(() => Object.assign(rock, { size: 99 })).toThrow(/this entity is gone.*Check `alive`.*keep its `id`/)
+    const rock = room.call(() => room.spawn('rock', ROCK))
+    room.call(() => room.despawn(rock))
+    expect(() => room.call(() => Object.assign(rock, { size: 99 }))).toThrow(
+      /this entity is gone.*Check `alive`.*keep its `id`/,
+    )
   })
 
   it('stays gone when a later player on its seat spawns an entity with the same id', async () => {
     const { lab, join, room, first } = await playQuarry(development)
-    room.spawn('rock', ROCK)
+    room.call(() => room.spawn('rock', ROCK))
     const split = async () => {
       const { page } = await join()
       page.press('split')
@@ -100,10 +108,10 @@ describe.each(MODES)('in $mode, a kept entity', ({ development }) => {
 it('an entity of a replay stays the same while the replay plays and seeks', async () => {
   const match = testMatch(quarry, {}, { record: true })
   await match.join()
-  const rocks = [10, 20, 30].map((size) => match.room.spawn('rock', { size }))
+  const rocks = [10, 20, 30].map((size) => match.room.call(() => match.room.spawn('rock', { size })))
   await match.run(500)
   const { tick } = match.room
-  match.room.despawn(present(rocks[0]))
+  match.room.call(() => match.room.despawn(present(rocks[0])))
   await match.run(500)
   const replay = new Replay(openJournal(match.recording(), quarry))
   replay.seek(tick)

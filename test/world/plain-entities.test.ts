@@ -8,7 +8,7 @@ import { MODES, playQuarry, present } from './quarry-match.ts'
 describe.each(MODES)('in $mode', ({ development }) => {
   async function withRock() {
     const match = await playQuarry(development)
-    const rock = match.room.spawn('rock', { ...ROCK, gold: 5 })
+    const rock = match.room.call(() => match.room.spawn('rock', { ...ROCK, gold: 5 }))
     await match.lab.run(400)
     const seen = { id: rock.id, type: 'rock', owner: 0, alive: true, asleep: false, ...ROCK }
     return { ...match, rock, seen, all: { ...seen, gold: 5 } }
@@ -65,26 +65,35 @@ describe.each(MODES)('in $mode', ({ development }) => {
     const { room, rock, all } = await withRock()
     const { id: _id, x: _x, ...rest } = rock
     for (const values of [rock, { ...rock }, toPlain(rock), { ...rest, x: 12.5 }]) {
-      const copy = room.spawn('rock', values)
+      const copy = room.call(() => room.spawn('rock', values))
       expect(copy.id).not.toBe(rock.id)
       expect(toPlain(copy)).toEqual({ ...all, id: copy.id })
     }
     const saved = toPlain(rock)
-    rock.ores.clear()
-    rock.size = 1
-    expect(toPlain(Object.assign(rock, saved))).toEqual(all)
-    expect(() => Object.assign(room.spawn('rock'), saved)).toThrow('leave out `id`')
-    expect(() => room.despawn({ ...rock })).toThrow('a copy of an entity')
+    room.call(() => {
+      rock.ores.clear()
+      rock.size = 1
+    })
+    expect(toPlain(room.call(() => Object.assign(rock, saved)))).toEqual(all)
+    expect(() =>
+      Object.assign(
+        room.call(() => room.spawn('rock')),
+        saved,
+      ),
+    ).toThrow('leave out `id`')
+    expect(() => room.call(() => room.despawn({ ...rock }))).toThrow('a copy of an entity')
   })
 
   it('an entity is sent as a copy, and the error says so', async () => {
     const { lab, room, rock, first, all } = await withRock()
     for (const best of [rock, { ...rock }, rock.ores, room.world.rock])
-      expect(() => room.setAttributes({ best })).toThrow('toPlain(')
+      expect(() => room.call(() => room.setAttributes({ best }))).toThrow('toPlain(')
     const found: unknown[] = []
     first.page.onMessage('found', (values) => void found.push(values))
-    room.setAttributes({ best: toPlain(rock) })
-    room.broadcast('found', { marks: rock.marks, ores: toPlain(rock.ores) })
+    room.call(() => {
+      room.setAttributes({ best: toPlain(rock) })
+      room.broadcast('found', { marks: rock.marks, ores: toPlain(rock.ores) })
+    })
     await lab.run(400)
     expect(first.page.attributes.best).toEqual(all)
     expect(found).toEqual([{ marks: ROCK.marks, ores: ROCK.ores }])

@@ -88,7 +88,7 @@ describe("a timer's end", () => {
       }
     }
     const { lab, hero } = await play({ onTick }, false)
-    hero.reload = 0.1
+    room.call(() => (hero.reload = 0.1))
     await lab.run(1_500)
     expect([throws, hero.byRules, hero.refills]).toEqual([-1, 1, 1])
   })
@@ -97,7 +97,7 @@ describe("a timer's end", () => {
     const { lab, hero } = await play()
     const { world } = lab.host.runner.roomNamed('main').match.sim
     const stored = () => world.ints[world.byName.hero.type.timers.columns.get('stun').offset]
-    hero.stun = 0.2
+    room.call(() => (hero.stun = 0.2))
     const running = stored()
     await lab.run(1_000)
     expect([hero.stun, stored()]).toEqual([0, running])

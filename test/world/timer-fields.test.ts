@@ -84,16 +84,18 @@ describe('a timer field', () => {
     const { lab, hero, room, seen } = fuses()
     await lab.join({ path: PATH, displayHz: 0 })
     await lab.run(200)
-    const read = [0.001, 0.12, 0.13, 30].map((seconds) => Object.assign(hero(), { fuse: seconds }).fuse)
+    const read = [0.001, 0.12, 0.13, 30].map(
+      (seconds) => room().call(() => Object.assign(hero(), { fuse: seconds })).fuse,
+    )
     expect(read).toEqual([0.05, 0.1, 0.15, 30])
-    expect(room().spawn('hero', { secret: 0.5 }).secret).toBe(0.5)
-    hero().fuse = 0.5
+    expect(room().call(() => room().spawn('hero', { secret: 0.5 })).secret).toBe(0.5)
+    room().call(() => (hero().fuse = 0.5))
     const endTick = room().tick + 10
     await lab.run(1_000)
     expect([hero().fuse, hero().ends, seen]).toEqual([0, 1, [endTick + 1]])
-    hero().fuse = 0.5
+    room().call(() => (hero().fuse = 0.5))
     await lab.run(200)
-    hero().fuse = 0
+    room().call(() => (hero().fuse = 0))
     await lab.run(1_000)
     expect([hero().ends, seen.length]).toEqual([1, 1])
   })
@@ -102,8 +104,10 @@ describe('a timer field', () => {
     for (const { lab, hero } of [fuses(), fuses({ development: false })]) {
       await lab.join({ path: PATH, displayHz: 0 })
       await lab.run(200)
-      hero().fuse = 5
-      expect(() => Object.assign(hero(), { fuse: seconds })).toThrow(`hero.fuse was set to ${seconds}`)
+      room().call(() => (hero().fuse = 5))
+      expect(() => room().call(() => Object.assign(hero(), { fuse: seconds }))).toThrow(
+        `hero.fuse was set to ${seconds}`,
+      )
       expect(hero().fuse).toBe(5)
     }
   })
@@ -132,10 +136,10 @@ describe('a timer field', () => {
     const { lab, hero, seen } = fuses()
     const shown = endsShownTo(await lab.join({ path: PATH }), 'tick')
     await lab.run(200)
-    Object.assign(hero(), { fuse: 1, asleep: true, own: 1 })
+    room().call(() => Object.assign(hero(), { fuse: 1, asleep: true, own: 1 }))
     await lab.run(2_000)
     expect([hero().fuse, hero().own, shown.at(-1) - shown.at(-2) > 0.3]).toEqual([1, 1, true])
-    hero().asleep = false
+    room().call(() => (hero().asleep = false))
     await lab.run(500)
     expect([hero().fuse, hero().own]).toEqual([0.5, 0.5])
     await lab.run(1_000)
@@ -146,7 +150,7 @@ describe('a timer field', () => {
     const { lab, hero, room, seen } = fuses()
     await lab.join({ path: PATH, displayHz: 0 })
     await lab.run(200)
-    hero().fuse = 8
+    room().call(() => (hero().fuse = 8))
     const endTick = room().tick + 8 * RATE
     await lab.run(5_000)
     expect(room().stats.isResting).toBe(true)
@@ -162,7 +166,7 @@ describe('a timer field', () => {
     const { lab, hero, room } = fuses({ hero: { step } })
     await lab.join({ path: PATH, displayHz: 0 })
     await lab.run(200)
-    hero().fuse = 6
+    room().call(() => (hero().fuse = 6))
     await lab.run(8_000)
     expect([hero().ends, room().stats.isResting]).toEqual([1, true])
   })
@@ -241,7 +245,7 @@ describe('a screen', () => {
     await lab.join({ path: PATH })
     await lab.join({ path: PATH })
     await lab.run(600)
-    hero().fuse = 2
+    room().call(() => (hero().fuse = 2))
     const endTick = room().tick + 2 * RATE
     await lab.run(2_500)
     for (const ends of found) expectAllNear(ends, endTick)
@@ -355,11 +359,11 @@ describe('with late inputs, the step and the rules each see one end of a timer',
     const uplink = new FrozenLink(false)
     await lab.join({ path: PATH, displayHz: 0, tapClient: uplink.tap })
     await lab.run(600)
-    hero().fuse = 0.4
+    room.call(() => (hero().fuse = 0.4))
     uplink.freeze()
     await lab.run(600)
     // A push makes the guesses final.
-    hero().x += 100
+    room.call(() => (hero().x += 100))
     uplink.thaw()
     await lab.run(500)
     expect(seenByCommand).toEqual([true])

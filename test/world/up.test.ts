@@ -95,7 +95,7 @@ it('a place index follows an entity that moves on the ground', async () => {
   const { coin } = (await play('y')).match.room.world
   const found: number[] = []
   coin.within(0, 100, 4, ({ x }) => found.push(x))
-  coin.at(1).z = 100
+  room.call(() => (coin.at(1).z = 100))
   coin.within(0, 100, 4, ({ x }) => found.push(x))
   expect(found).toEqual([2])
 })

@@ -20,7 +20,10 @@ it('an entity that a player has got stays, although the budget is used up and th
   const match = testMatch(game, rules, { network: { rttMs: 200, link: 'webrtc' } })
   const ann = await match.join()
   await match.run(500)
-  for (let n = 0; n < 20; n++) match.room.spawn('sign', { x: n, words: `Sign number ${n} says: ${n ** 9}.`.repeat(4) })
+  match.room.call(() => {
+    for (let n = 0; n < 20; n++)
+      match.room.spawn('sign', { x: n, words: `Sign number ${n} says: ${n ** 9}.`.repeat(4) })
+  })
   const counts = []
   for (let n = 0; n < 40; n++) {
     await match.run(25)

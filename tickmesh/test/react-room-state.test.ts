@@ -41,10 +41,12 @@ it('a selected object renders again only when its contents change, and keeps its
   )
   const { now: before, renders } = component
   expect(before).toEqual({ high: [{ rank: 5 }] })
-  state.round++
-  state.hand.push({ rank: 2 })
+  room.call(() => {
+    state.round++
+    state.hand.push({ rank: 2 })
+  })
   await soon(() => room.state.hand).toHaveLength(3)
-  state.hand.push({ rank: 9 })
+  room.call(() => state.hand.push({ rank: 9 }))
   await soon(() => component.now?.high).toHaveLength(2)
   // StrictMode renders each component twice.
   expect(component.renders - renders).toBe(2)
@@ -63,7 +65,7 @@ it('returns the whole view without a selector, nothing without a room, and a Set
     }),
     undefined,
   )
-  state.round = 4
+  room.call(() => (state.round = 4))
   await soon(() => component.now?.rounds).toEqual(new Set([4]))
   expect(component.now?.whole).toBe(room.state)
   expect(component.now?.none).toBeUndefined()

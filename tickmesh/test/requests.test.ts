@@ -191,9 +191,11 @@ it('a broadcast skips the players in `except`, and refuses anything else there',
     room.onMessage('said', ({ line }) => lines.push(line))
   }
   const players = [...match.room.players.values()]
-  match.room.broadcast('said', { line: 1 }, { except: players[0] })
-  match.room.broadcast('said', { line: 2 }, { except: players.slice(1) })
-  match.room.broadcast('said', { line: 3 }, { except: undefined })
+  match.room.call(() => {
+    match.room.broadcast('said', { line: 1 }, { except: players[0] })
+    match.room.broadcast('said', { line: 2 }, { except: players.slice(1) })
+    match.room.broadcast('said', { line: 3 }, { except: undefined })
+  })
   expect(() => match.room.broadcast('said', { line: 4 }, { except: 1 as never })).toThrow('is no player')
   await match.run(200)
   expect(heard).toEqual([

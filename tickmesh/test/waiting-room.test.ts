@@ -51,7 +51,7 @@ describe('a waiting room', () => {
     expect(match.room.attributes.games).toBe(1)
     expect(all().map(({ isReady }) => isReady)).toEqual([false, false])
 
-    match.room.attributes.isPlaying = false
+    match.room.call(() => (match.room.attributes.isPlaying = false))
     for (const player of [ann, bob]) player.send('ready', { on: true })
     await match.until(() => match.room.attributes.games === 2)
   })

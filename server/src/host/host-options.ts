@@ -2,7 +2,6 @@
 
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
-import { caller } from '#caller'
 import type { Authenticate } from '../connections/authentication.ts'
 import { DEFAULT_LIMITS, type Limits } from '../connections/limits.ts'
 import type { RoomDirectory } from '../connections/room-directory.ts'
@@ -276,7 +275,7 @@ export function roomSettings(options: HostOptions) {
     idleMs: options.roomIdleMs ?? 5000,
     groupsTicks: options.groupsTicks ?? true,
     mayAct: options.mayAct,
-    caller,
+    crashes: options.crashes ?? options.keeper,
     saves: options.saves,
     onEffectsDone: (id: string) => {
       options.keeper?.ended(id)

@@ -76,9 +76,9 @@ type Until = (room: ServerRoom, isDone: () => boolean, ms: number) => Promise<vo
 async function finishHooks(room: ServerRoom, until: Until): Promise<void> {
   const { calls } = room.parts.hooks
   await until(room, () => calls.running === 0, HOOKS_MS)
-  // What a hook has changed gets into the journal only with the next tick.
+  // What `room.call` has changed gets into the journal only with the next tick.
   const { tick } = room.match
-  await until(room, () => !calls.hasEnded || room.match.tick > tick, SAVED_MS)
+  await until(room, () => !calls.awaitsTick || room.match.tick > tick, SAVED_MS)
 }
 
 /** Returns false if the time is over first. */
@@ -102,7 +102,7 @@ function reportHooks({ id, match, lifecycle, backup }: ServerRoom): void {
   const { running } = lifecycle.calls
   // Before the first tick, the next server runs `onCreate` again.
   if (running === 0 || match.isOver || match.tick === 0) return
-  const message = `the server stops, but async functions of the rules still run in this room (${running}). The match resumes without what they do from now on. A stop waits until they have run for ${MAX_CALL_MS / 1000} s, or a third of its time is over, so move slower work into room.effect.`
+  const message = `the server stops, but async functions of the rules still run in this room (${running}). The match resumes without the functions that they return. A stop waits until they have run for ${MAX_CALL_MS / 1000} s, or a third of its time is over, so move slower work into room.effect.`
   backup.parts.options.log({ level: 'error', event: 'work-unfinished', message, room: id })
 }
 

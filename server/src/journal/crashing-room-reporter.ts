@@ -21,7 +21,7 @@ const onExit = (): void => blame(executingRoomTracker.id, 'exiting')
 
 /** A room is blamed long before the process ends, because other shards take its rooms as soon as its lease expires. */
 function blocked(): void {
-  const room = executingRoomTracker.id ?? executingRoomTracker.ofAsyncHook()
+  const room = executingRoomTracker.id
   blame(room === blocking ? room : undefined, 'blocked')
   blocking = room
 }

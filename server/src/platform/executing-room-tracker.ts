@@ -2,8 +2,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 
 class ExecutingRoomTracker {
-  /** Returns the room of a hook that continues after an `await`, if that is known without tracing. */
-  ofAsyncHook: () => string | undefined = () => undefined
   /** The code of one room can cause a hook of another. Index 0 stands for no room. */
   readonly #stack: (string | undefined)[] = [undefined]
   #depth = 0

@@ -86,7 +86,7 @@ export function assembleCore(
   const features = new FeatureRegistry(guard)
   const commit = new Commit(options.standby)
   const closePolicy = new RoomClosePolicy(options, commit)
-  const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match)
+  const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match, time.handle)
   const events = new CommandDispatcher(match, hooks)
   const steps = new StepTransaction({ match, players, features, hooks, events })
   const waitMs = inputWaitMsOf(game, options)
@@ -199,7 +199,7 @@ export function assemblePlayers(core: CoreParts, traffic: TrafficParts, options:
   const seats = new Seats(players, parts, options)
   const transfers = states.add(new OutgoingPlayerTransfers(match.game.id, players, output, core.commit, options))
   states.add(transfers.due)
-  if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats, log: options.log }))
+  if (hooks.rules.onLeave !== undefined) states.add(new UnfinishedJoins({ match, seats }))
   states.add(new ReplicatedPlayerSessions({ match, time, hooks, seats }, options))
   states.add(idleTimeState(match, players))
   states.add(new ReplicatedReservations(seats.free.reservations, time))
@@ -237,6 +237,7 @@ export function rulesRoomOf(
   const { seats, transfers } = seating
   const reached = {
     match,
+    time,
     hooks,
     seats,
     transfers,

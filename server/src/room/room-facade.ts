@@ -12,6 +12,7 @@ import {
   type View,
 } from '@tickmesh/shared/internal'
 import type { EntityViewers } from '../interest/entity-viewers.ts'
+import { ignoreRejection, isThenable } from '../log/catch-game-errors.ts'
 import { accountOf } from '../store/account.ts'
 import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
 import { noLeaderboards } from '../store/leaderboards-unavailable.ts'
@@ -19,6 +20,7 @@ import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
 import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
+import { LateCallError } from './api/departed-player-guard.ts'
 import { checkedGrace, type Grace } from './api/grace.ts'
 import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
@@ -31,18 +33,19 @@ import type { PrivateState } from './match/private-state.ts'
 import { relist } from './match/relist.ts'
 import { levelOf, setLevel } from './match/room-level.ts'
 import type { RoomOptions } from './match/room-options.ts'
+import type { RoomTickClock } from './match/room-tick-clock.ts'
 import type { RoomOutput } from './output/room-output.ts'
 import type { AttributeBroadcast } from './players/attribute-broadcast.ts'
 import { dismissAtCommit } from './players/dismiss-at-commit.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerFacade } from './players/player-facade.ts'
+import { mustNotWait, roomIsGone } from './rules/call-errors.ts'
 import { checkOwnEntity, typeOfLive } from './rules/check-entity-argument.ts'
 import type { CommandDispatcher } from './rules/command-dispatcher.ts'
 import type { EffectAnswers } from './rules/effect-answers.ts'
 import { HeldEffects } from './rules/held-effects.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
-import { waitAfterCommit } from './rules/wait-after-commit.ts'
 import { changeGrace, type GraceParts } from './seats/change-grace.ts'
 import type { Kicks } from './seats/kicks.ts'
 import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
@@ -64,6 +67,12 @@ function refuseNewState(): never {
   throw new NetError('READ_ONLY', 'room.state cannot be replaced.', remedy)
 }
 
+function synchronous<Result>(result: Result): Result {
+  if (!isThenable(result)) return result
+  ignoreRejection(result)
+  throw mustNotWait('the function of room.call', 'Wait first, and then call room.call.')
+}
+
 export interface RulesParts {
   readonly match: Match
   readonly hooks: HookRunner
@@ -82,6 +91,7 @@ export interface RulesParts {
   readonly features: FeatureRegistry
   readonly closePolicy: RoomClosePolicy
   readonly handle: TickHandle
+  readonly time: Pick<RoomTickClock, 'state'>
   /** Undefined without interest management. */
   readonly onlookers?: EntityViewers | undefined
   stats(): RoomStats
@@ -117,7 +127,7 @@ export class RoomFacade {
     return players.flatMap(({ stay, forRules }) => (stay.state === 'here' ? [forRules] : []))
   }
 
-  /** The parts, for a call that changes the room. It may come at any time, so the room may be idle. */
+  /** The parts, for a write. The room may be idle, as in `onDrain`. */
   get #awake(): RulesParts {
     this.#parts.handle.wake()
     this.#parts.match.transaction.enter()
@@ -139,6 +149,23 @@ export class RoomFacade {
 
   get level(): unknown {
     return levelOf(this.#parts.match)
+  }
+
+  call<Result>(run: () => Result): Result {
+    const { match, hooks, handle, time } = this.#parts
+    if (match.transaction.depth > 0) return synchronous(run())
+    if (match.isOver || time.state === 'stopped') throw roomIsGone(match.isOver)
+    handle.wake()
+    const result = hooks.transact(undefined, () => synchronous(run()))
+    hooks.calls.awaitsTick ||= !match.inTick
+    return result as Result
+  }
+
+  beforeHook(write: () => void): void {
+    const { transaction } = this.#parts.match
+    const { hasWritten } = transaction
+    write()
+    transaction.hasWritten = hasWritten
   }
 
   setLevel(data: unknown): void {
@@ -170,12 +197,12 @@ export class RoomFacade {
   }
 
   spawn(type: string, fields: Values = {}): View {
-    const { match, seats } = this.#awake
+    const { match, hooks } = this.#awake
     const { world } = match.sim
     if (!this.canSpawn(type)) match.writes.refuseOverflow('spawn', type)
     const owner = (fields.owner ?? 0) as number
-    if (owner > 0 && !match.inTick && !match.isOver) seats.free.refuseLateOwner(owner)
-    match.transaction.listeners.onWorldWrite?.(owner)
+    // The seat of an `async` rule's player may be empty by now, or belong to another player.
+    if (hooks.player?.seat === owner && hooks.player.stay.state === 'gone') throw new LateCallError('room.spawn')
     return world.initialize(world.spawnByRules(this.#tableOf(type).type.index, world.takeId(), owner), fields)
   }
 
@@ -295,13 +322,13 @@ export class RoomFacade {
     effects.limits.refuseIfFull({ tick: match.openTick, name, key }, checked, held)
     const queue = answering?.queue ?? (() => effects.add(match.openTick, name, checked, key, occasion))
     held.hold(checked, answering?.asker, queue)
-    match.transaction.queuedEffect()
+    match.transaction.madeLastingChange()
   }
 
   effectsDone(key: string): Promise<void> {
     const [{ effectKeys, timer }, checked] = [this.#options, checkedKey(key)]
     if (effectKeys === undefined || timer === undefined) return Promise.resolve()
-    return waitAfterCommit(this.#parts.match.transaction, () => effectKeys.done(checked, timer))
+    return this.#afterCommit(() => effectKeys.done(checked, timer))
   }
 
   save(): Promise<void> {
@@ -312,13 +339,23 @@ export class RoomFacade {
         'this room has nothing to save.',
         'Give the rules a `character`, or make it `lasting`.',
       )
+    const { match, hooks } = this.#parts
+    const { running } = hooks
+    const saved = this.#afterCommit(() => saves.run.whenSaved())
+    match.transaction.onCommit(() => running?.onSave?.(saved))
+    return saved
+  }
+
+  /** The wait begins when the call commits, so that it covers all changes of the call. */
+  #afterCommit(begin: () => Promise<void>): Promise<void> {
     const { transaction } = this.#parts.match
-    // The save begins at the commit, so it also covers the later changes of this stretch.
-    const onUse = (): void =>
-      transaction.beforeEnd(() => {
-        transaction.hasUnsavedChange = false
-      })
-    return waitAfterCommit(transaction, () => saves.run.whenSaved(), onUse)
+    const wait = new Promise<void>((resolve, reject) => {
+      transaction.onCommit(() => resolve(begin()))
+      transaction.onUndo(() => reject(new NetError('BAD_STATE', 'the call that waited for this is undone.', '')))
+    })
+    // Rules may call this without waiting. A failure must not end the process then.
+    wait.catch(() => {})
+    return wait
   }
 
   async board(name: string, options: { readonly limit?: number; readonly player?: Player } = {}): Promise<Board> {
@@ -339,7 +376,9 @@ export class RoomFacade {
   }
 
   random(): number {
-    return this.#awake.match.random.next()
+    // No undo takes a draw back, so it is no write.
+    this.#parts.handle.wake()
+    return this.#parts.match.random.next()
   }
 
   warn(player: Player, message: string): void {

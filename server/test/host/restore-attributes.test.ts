@@ -8,19 +8,23 @@ describe('after a takeover', () => {
     const one = first.join()
     shards.run(0)
     const list = ['a']
-    room(first).setAttributes({ list, map: undefined } as object)
+    room(first).call(() => room(first).setAttributes({ list, map: undefined } as object))
     play(shards, [one], 5)
     const kept = room(first).attributes as unknown as { readonly list: string[] }
-    kept.list.push('b')
-    room(first).setAttributes({ list: kept.list } as object)
+    room(first).call(() => {
+      kept.list.push('b')
+      room(first).setAttributes({ list: kept.list } as object)
+    })
     play(shards, [one], 5)
     first.host.runner.dropRoom('main', { code: 'CONNECTION_LOST', message: 'dead' })
     second.host.runner.restoreRoom('main', { epoch: SECOND, created: replica.head.created, standby: line() }, replica)
     const again = shards.resume(one)
     expect(again.welcome?.attributes).toEqual({ round: 0, list: ['a', 'b'] })
     const restored = room(second).attributes as unknown as { readonly list: string[] }
-    restored.list.push('c')
-    room(second).setAttributes({ list: restored.list } as object)
+    room(second).call(() => {
+      restored.list.push('c')
+      room(second).setAttributes({ list: restored.list } as object)
+    })
     shards.run(600)
     expect(again.of('attr').at(-1)?.room).toEqual({ set: { list: ['a', 'b', 'c'] } })
   })

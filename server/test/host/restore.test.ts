@@ -196,7 +196,9 @@ describe('a room whose shard died', () => {
     takeOver(shards)
     const room = shards.room(shards.second)
     const player = room.players.get(1)
-    if (player !== undefined) room.kick(player, 'out')
+    room.call(() => {
+      if (player !== undefined) room.kick(player, 'out')
+    })
     expect(shards.resume(client).closed?.code).toBe('NOT_READY')
     shards.run(350)
     expect(shards.resume(client).closed?.code).toBe('KICKED')

@@ -63,13 +63,13 @@ describe('a player who loses the connection', () => {
     const [one, two] = [server.join(), server.join()]
     server.play([one, two], 30, [50])
     const player = room().players.get(2)
-    player?.setAttributes({ points: 7 })
+    room().call(() => player?.setAttributes({ points: 7 }))
     drop(server, two)
     expect(player?.connected).toBe(false)
     expect(server.host.stats).toMatchObject({ players: 2, away: 1, connections: 1 })
     const walkersBefore = [...room().world.walker].length
     server.play([one], 60)
-    room().setAttributes({ round: 3 })
+    room().call(() => room().setAttributes({ round: 3 }))
     server.play([one], 1)
     const again = resume(server, secretOf(two))
     expect(again.welcome).toMatchObject({
@@ -163,7 +163,11 @@ describe('a player who loses the connection', () => {
       ['LEFT', {}, (client) => client.control({ t: 'leave' })],
       ['LEFT', {}, (client) => client.link.close({ code: 'LEFT', message: '' })],
       ['MALFORMED', {}, (client) => client.link.send('reliable', Uint8Array.of(9))],
-      ['KICKED', {}, (_client, room) => [...room.players.values()].map((player) => room.kick(player, 'Out.'))],
+      [
+        'KICKED',
+        {},
+        (_client, room) => [...room.players.values()].map((player) => room.call(() => room.kick(player, 'Out.'))),
+      ],
       ['CONNECTION_LOST', { graceMs: 0 }, (client) => client.link.close(LOST)],
     ]
     for (const [code, options, end] of ends) {
@@ -243,7 +247,9 @@ describe('a player who loses the connection', () => {
     const one = server.join()
     drop(server, one)
     const player = room().players.get(1)
-    if (player !== undefined) room().kick(player, 'Too late.')
+    room().call(() => {
+      if (player !== undefined) room().kick(player, 'Too late.')
+    })
     expect(resume(server, secretOf(one)).of('refused')[0]).toMatchObject({ code: 'KICKED', message: 'Too late.' })
     server.run(20)
     expect(calls.at(-1)).toBe('leave 1 KICKED')
@@ -271,7 +277,9 @@ describe('a player who loses the connection', () => {
     for (let n = 0; n < 1_000 && room().players.get(1)?.connected; n++) server.run(20)
     const player = room().players.get(1)
     expect([player?.connected, one.closed?.code, calls]).toEqual([false, 'TOO_SLOW', ['join 1']])
-    if (player !== undefined) room().kick(player, 'Out.')
+    room().call(() => {
+      if (player !== undefined) room().kick(player, 'Out.')
+    })
     server.run(100)
     expect(calls).toEqual(['join 1', 'leave 1 KICKED'])
   })
@@ -310,8 +318,10 @@ describe('a player who loses the connection', () => {
       const { server, calls, room } = start()
       const one = server.join()
       drop(server, one)
-      if (code === 'ROOM_CLOSED') room().close()
-      else server.host.close()
+      room().call(() => {
+        if (code === 'ROOM_CLOSED') room().close()
+        else server.host.close()
+      })
       server.run(40)
       expect(calls.at(-1)).toBe(`leave 1 ${code}`)
       const refusal = resume(server, secretOf(one)).of('refused')[0]

@@ -67,11 +67,11 @@ describe('a room whose rules set its seats', () => {
     const [first, second] = await come(server, {}, {}, {})
     expect(roomOf(server).seats).toBe(walkers.maxPlayers)
     const ticket = await server.host.reserve({ room: 'main' })
-    roomOf(server).setSeats(2)
+    roomOf(server).call(() => roomOf(server).setSeats(2))
     expect(await outcomes(server, { ticket })).toEqual([4])
     for (const client of [first, second]) client?.control({ t: 'leave' })
     expect(await outcomes(server, {})).toEqual(['ROOM_FULL'])
-    roomOf(server).setSeats(3)
+    roomOf(server).call(() => roomOf(server).setSeats(3))
     expect(await outcomes(server, {}, {})).toEqual([1, 'ROOM_FULL'])
     expect([...roomOf(server).players.keys()].sort()).toEqual([1, 3, 4])
   })
@@ -91,7 +91,9 @@ describe('a room whose rules set its seats', () => {
   it.each([0, 1.5, 5, Number.NaN, '2'])('refuses the number %s', async (count) => {
     const server = start({})
     await come(server, {})
-    expect(() => roomOf(server).setSeats(count as number)).toThrow(/BAD_ARGUMENT.*from 1 to 4/)
+    expect(() => roomOf(server).call(() => roomOf(server).setSeats(count as number))).toThrow(
+      /BAD_ARGUMENT.*from 1 to 4/,
+    )
   })
 })
 
@@ -152,8 +154,10 @@ describe('the seats stay', () => {
   it.each(['a failover', 'a move'])('through %s, also if the rules change the listing', async (kind) => {
     const shards = twoShards(FOR_TWO)
     await come(shards.first, {})
-    shards.room(shards.first).setSeats(3)
-    shards.room(shards.first).list({ attributes: { round: 2 } })
+    shards.room(shards.first).call(() => {
+      shards.room(shards.first).setSeats(3)
+      shards.room(shards.first).list({ attributes: { round: 2 } })
+    })
     shards.run(100)
     const late = kind === 'a move' ? shards.core.lifecycle.stop().late : undefined
     shards.second.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, shards.replica, late)
@@ -194,7 +198,7 @@ describe('a room that is listed as closed', () => {
     expect(await outcomes(server, {})).toEqual(['ROOM_FULL'])
     await expect(server.host.reserve({ room: 'main' })).rejects.toThrow(/ROOM_FULL.*closed/)
     await expect(server.host.reserveAll('main', [])).rejects.toThrow(/ROOM_FULL.*closed/)
-    server.host.rooms.get('main')?.list({ state: 'open' })
+    room.call(() => server.host.rooms.get('main')?.list({ state: 'open' }))
     expect(await outcomes(server, {})).toEqual([1])
   })
 
@@ -229,7 +233,8 @@ describe('a room that is listed as closed', () => {
     const [again] = await come(server, { auth: 'ann' })
     expect(again?.welcome?.seat).toBe(1)
     const room = server.host.rooms.get('main')
-    for (const player of room?.players.values() ?? []) if (player.seat === 1) room?.kick(player, 'cheating')
+    for (const player of room?.players.values() ?? [])
+      if (player.seat === 1) room.call(() => room?.kick(player, 'cheating'))
     server.run(50)
     expect(await outcomes(server, { auth: 'ann' })).toEqual(['KICKED'])
   })
@@ -247,7 +252,7 @@ describe('a room that is listed as closed', () => {
     const next = new TestServer(duels, {}, { authenticate })
     const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
     await come(old, hello)
-    room.forRules.list({ state: 'closed' })
+    room.forRules.call(() => room.forRules.list({ state: 'closed' }))
     old.run(50)
     const replica = next.host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
     next.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)

@@ -260,7 +260,7 @@ describe('other async functions of the rules', () => {
     const names = () => errors().map(({ message }) => /rules\.([\w.]+)/.exec(message)?.[1])
     two.say('say', { text: 'hi' })
     await step()
-    room().schedule('note', 1)
+    room().call(() => room().schedule('note', 1))
     await step()
     expect(names()).toEqual(['messages.say', 'timers.note'])
     expect(errors()[0]).toMatchObject({ event: 'message-rule-failed', room: 'main', player: two.welcome?.playerId })

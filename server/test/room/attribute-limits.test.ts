@@ -38,8 +38,10 @@ it('a full chat ends no match and removes no player when a message, a timer or `
     },
     timers: { win: (room) => room.setAttributes({ winner: LINE }) },
   })
-  room.setAttributes({ chat: FULL })
-  room.schedule('win', 50)
+  room.call(() => {
+    room.setAttributes({ chat: FULL })
+    room.schedule('win', 50)
+  })
   clients[1].say('say', { line: LINE })
   server.play(clients, 10)
   expect(room.players.size).toBe(2)
@@ -47,7 +49,7 @@ it('a full chat ends no match and removes no player when a message, a timer or `
   const named = (name: string) => expect.stringMatching(`rules.${name}.*largest, "chat", takes \\d+\\. Shorten it`)
   expect(logged('message-rule-failed')).toEqual([named('messages.say')])
   expect(logged('hook-failed')).toEqual([named('onTick'), named('timers')])
-  room.setAttributes({ chat: FULL.slice(1), round: 2 })
+  room.call(() => room.setAttributes({ chat: FULL.slice(1), round: 2 }))
   server.play(clients, 2)
   expect(clients[0].messages.at(-1)).toMatchObject({ t: 'attr', room: { set: { round: 2 } } })
 })
@@ -56,7 +58,7 @@ it('a chat of many short lines ends no match when it has too many values', () =>
   const { server, clients, room, logged } = serve({
     onTick: (room) => room.setAttributes({ chat: [...room.attributes.chat, 'gg'] }),
   })
-  room.setAttributes({ chat: Array.from({ length: 3_990 }, () => 'hi') })
+  room.call(() => room.setAttributes({ chat: Array.from({ length: 3_990 }, () => 'hi') }))
   server.play(clients, 30)
   expect(room.players.size).toBe(2)
   expect(room.attributes.chat.length).toBeGreaterThan(3_990)
@@ -79,14 +81,16 @@ it('a save that has become too large ends no match', { tags: ['long'] }, () => {
 
 it('attributes that fill three quarters of their limit are named in the log once', () => {
   const { server, clients, room, logged } = serve({})
-  room.setAttributes({ chat: FULL.slice(4) })
+  room.call(() => room.setAttributes({ chat: FULL.slice(4) }))
   server.play(clients, 2)
   expect(logged('attributes-nearly-full')).toEqual([])
-  for (let n = 0; n < 3; n++) {
-    room.setAttributes({ chat: FULL.slice(3 - n) })
-    for (const player of room.players.values()) player.setAttributes({ notes: ['x'.repeat(5_000)] })
-    server.play(clients, 2)
-  }
+  room.call(() => {
+    for (let n = 0; n < 3; n++) {
+      room.setAttributes({ chat: FULL.slice(3 - n) })
+      for (const player of room.players.values()) player.setAttributes({ notes: ['x'.repeat(5_000)] })
+      server.play(clients, 2)
+    }
+  })
   expect(logged('attributes-nearly-full')).toEqual([
     expect.stringContaining('room.attributes are nearly full: they take 39061 of 49152 bytes, and the largest, "chat"'),
     expect.stringContaining(

@@ -54,8 +54,10 @@ const at = <Item>(list: readonly Item[], index: number) => list[index] as Item
 describe('limits', () => {
   it('refuse attributes that are too large for a welcome message, and keep the old ones', () => {
     const { set } = setUp({ name: '' }, 'player')
-    expect(() => set.merge({ name: 'x'.repeat(7_000) })).toThrow(/BAD_ARGUMENT.*"name".*Send large data as messages/)
-    expect(() => setUp({ name: '' }).set.merge({ name: 'x'.repeat(17_000) })).toThrow(
+    expect(() => room.call(() => set.merge({ name: 'x'.repeat(7_000) }))).toThrow(
+      /BAD_ARGUMENT.*"name".*Send large data as messages/,
+    )
+    expect(() => room.call(() => setUp({ name: '' }).set.merge({ name: 'x'.repeat(17_000) }))).toThrow(
       /room\.attributes\.name contains a string of more than/,
     )
     expect([set.now, set.draft, set.changed]).toEqual([{ name: '' }, { name: '' }, false])
@@ -97,11 +99,11 @@ describe('limits', () => {
     for (const value of [new Date(0), () => 1, Number.NaN, undefined, { constructor: 1 }, circle])
       cases.push([value, /BAD_ARGUMENT: .*(Use|Leave)/])
     for (const [value, error] of cases) {
-      expect(() => set.merge({ hand: [1, value] })).toThrow(error)
-      expect(() => data().hand.push(value)).toThrow(error)
+      expect(() => room.call(() => set.merge({ hand: [1, value] }))).toThrow(error)
+      expect(() => room.call(() => data().hand.push(value))).toThrow(error)
     }
-    expect(() => data().hand.push(data().hand)).toThrow('BAD_ARGUMENT')
-    expect(() => Reflect.set(data().hand, 5, 1)).toThrow('BAD_ARGUMENT')
+    expect(() => room.call(() => data().hand.push(data().hand))).toThrow('BAD_ARGUMENT')
+    expect(() => room.call(() => Reflect.set(data().hand, 5, 1))).toThrow('BAD_ARGUMENT')
     expect([set.now, data()]).toEqual([{ hand: [1] }, { hand: [1] }])
   })
 })
@@ -116,7 +118,7 @@ describe('a reference that the rules keep', () => {
     call(() => data().top.unshift(entry('d')))
     failing(() => [call(() => [data().top.reverse(), last.score++]), set.merge({ top: [] })])
     expect(last.score).toBe(9)
-    last.score++
+    room.call(() => last.score++)
     expect(data().top[1]).toBe(last)
     expect(set.now.top).toEqual([entry('d'), entry('c', 10), entry('a', 3), entry('b', 2)])
   })
@@ -125,7 +127,7 @@ describe('a reference that the rules keep', () => {
     const { set, call, data } = board()
     const first = at(data().top, 0)
     call(() => Object.assign(data(), { best: first }))
-    first.score++
+    room.call(() => first.score++)
     expect([set.now.best, Object(set.now.top)[0]]).toEqual([entry('a', 3), entry('a', 4)])
   })
 
@@ -148,7 +150,7 @@ describe('a reference that the rules keep', () => {
     call(() => [data().top.push(own, item), own.score++, item.score++])
     expect(() => own.score++).toThrow(TypeError)
     expect(() => item.score++).toThrow('would be lost')
-    at(data().top, 3).score++
+    room.call(() => at(data().top, 3).score++)
     expect(Object(set.now.top).slice(3)).toEqual([entry('d', 2), entry('e', 1)])
   })
 
@@ -163,11 +165,13 @@ describe('a reference that the rules keep', () => {
   it('to all attributes shows them as they were before setAttributes, and refuses to overwrite a newer one', () => {
     const { set, data } = board()
     const before = data()
-    set.merge({ round: 1 })
+    room.call(() => set.merge({ round: 1 }))
     expect([before.round, data().round]).toEqual([0, 1])
-    expect(() => before.round++).toThrow('outdated "round"')
-    before.top.length = 1
-    before.best = entry('z')
+    expect(() => room.call(() => before.round++)).toThrow('outdated "round"')
+    room.call(() => {
+      before.top.length = 1
+      before.best = entry('z')
+    })
     expect(set.now).toEqual({ top: [entry('a', 3)], best: entry('z'), round: 1 })
   })
 })
@@ -189,9 +193,9 @@ it('attributes can be cloned, printed and compared like plain data', () => {
 it('a version shares all that has not changed, and a write of equal data makes none', () => {
   const { set, data } = board()
   const before = set.now
-  set.merge({ best: entry(''), top: data().top.map((one) => ({ ...one })) })
+  room.call(() => set.merge({ best: entry(''), top: data().top.map((one) => ({ ...one })) }))
   expect(set.now).toBe(before)
-  at(data().top, 1).score++
+  room.call(() => at(data().top, 1).score++)
   expect([set.now.best === before.best, Object(set.now.top)[2] === Object(before.top)[2]]).toEqual([true, true])
   expect(Object(before.top)[1]).toEqual(entry('b', 2))
 })

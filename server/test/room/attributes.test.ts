@@ -39,18 +39,22 @@ describe('attributes', () => {
   it('reach everybody when rules change an array or object of theirs, and set it again', () => {
     const { server, clients, room, ada } = serve()
     const { log, table } = room.attributes
-    log.push('one')
-    table.pile.push(1)
-    room.setAttributes({ log, table })
-    ada.attributes.hand.push('queen')
-    ada.setAttributes({ hand: ada.attributes.hand })
+    room.call(() => {
+      log.push('one')
+      table.pile.push(1)
+      room.setAttributes({ log, table })
+      ada.attributes.hand.push('queen')
+      ada.setAttributes({ hand: ada.attributes.hand })
+    })
     server.play(clients, 2)
     expect(got(clients[1]).at(-1)).toEqual({
       room: { set: { log: ['one'] }, in: { table: { set: { pile: [1] } } } },
       players: [[1, { set: { hand: ['queen'] } }]],
     })
-    log.push('two')
-    room.setAttributes({ log })
+    room.call(() => {
+      log.push('two')
+      room.setAttributes({ log })
+    })
     server.play(clients, 2)
     expect(got(clients[1]).at(-1)).toEqual({ room: { set: { log: ['one', 'two'] } }, players: [] })
   })
@@ -58,7 +62,7 @@ describe('attributes', () => {
   it('have the value that was set, even if rules change their own copy later', () => {
     const { server, clients, room } = serve()
     const log = ['one']
-    room.setAttributes({ log })
+    room.call(() => room.setAttributes({ log }))
     log.push('two')
     expect(room.attributes.log).toEqual(['one'])
     server.play(clients, 2)
@@ -67,24 +71,28 @@ describe('attributes', () => {
 
   it('stay sendable, whatever rules write into them', () => {
     const { server, clients, room } = serve()
-    expect(() => room.attributes.log.push(undefined as unknown as string)).toThrow('BAD_ARGUMENT')
-    room.setAttributes({ round: 1 })
+    expect(() => room.call(() => room.attributes.log.push(undefined as unknown as string))).toThrow('BAD_ARGUMENT')
+    room.call(() => room.setAttributes({ round: 1 }))
     server.play(clients, 2)
     expect(got(clients[1]).at(-1)).toEqual({ room: { set: { round: 1 } }, players: [] })
     const pile = Array.from({ length: 2_500 }, () => 1)
-    room.setAttributes({ table: { pile } })
-    expect(() => room.setAttributes({ log: pile as unknown as string[] })).toThrow('BAD_ARGUMENT')
+    room.call(() => room.setAttributes({ table: { pile } }))
+    expect(() => room.call(() => room.setAttributes({ log: pile as unknown as string[] }))).toThrow('BAD_ARGUMENT')
     server.play(clients, 2)
     expect(server.host.rooms.size).toBe(1)
   })
 
   it('are removed by undefined, and newcomers do not get them', () => {
     const { server, clients, room, ada } = serve()
-    room.setAttributes({ winner: 'Ada' })
-    ada.setAttributes({ team: 'red' })
+    room.call(() => {
+      room.setAttributes({ winner: 'Ada' })
+      ada.setAttributes({ team: 'red' })
+    })
     server.play(clients, 2)
-    room.setAttributes({ winner: undefined })
-    ada.setAttributes({ team: undefined })
+    room.call(() => {
+      room.setAttributes({ winner: undefined })
+      ada.setAttributes({ team: undefined })
+    })
     expect('winner' in room.attributes).toBe(false)
     server.play(clients, 2)
     expect(got(clients[1]).at(-1)).toEqual({ room: { unset: ['winner'] }, players: [[1, { unset: ['team'] }]] })
@@ -97,10 +105,12 @@ describe('attributes', () => {
     const chunks: Uint8Array[] = []
     const sink = { write: (bytes: Uint8Array) => void chunks.push(bytes), end() {} }
     const { server, clients, room } = serve({}, { record: () => ({ sink, startedAt: 'now' }) })
-    room.setAttributes({ winner: 'Ada' })
+    room.call(() => room.setAttributes({ winner: 'Ada' }))
     server.play(clients, 2)
-    room.attributes.log.push('one')
-    room.setAttributes({ winner: undefined })
+    room.call(() => {
+      room.attributes.log.push('one')
+      room.setAttributes({ winner: undefined })
+    })
     server.play(clients, 2)
     server.host.close()
     const replay = new Replay(openJournal(new Uint8Array(Buffer.concat(chunks)), cards))
@@ -116,10 +126,12 @@ describe('attributes', () => {
     server.run(100)
     watcher.hello({ spectate: 200 })
     const room = server.host.rooms.get('main') as Room<Cards>
-    room.attributes.table.pile = [7, 7, 7, 7]
+    room.call(() => (room.attributes.table.pile = [7, 7, 7, 7]))
     server.play([player], 30)
-    room.attributes.table.pile[3] = 8
-    for (const { attributes } of room.players.values()) attributes.name = 'Ada'
+    room.call(() => {
+      room.attributes.table.pile[3] = 8
+      for (const { attributes } of room.players.values()) attributes.name = 'Ada'
+    })
     server.play([player], 30)
     const last = { room: patch, players: [[1, { set: { name: 'Ada' } }]] }
     expect([got(player).at(-1), got(watcher).at(-1)]).toEqual([last, last])
@@ -128,7 +140,10 @@ describe('attributes', () => {
   it('that change in place wake an idle room', () => {
     const { server, clients, room, ada } = serve()
     const { log } = room.attributes
-    for (const change of [() => log.push('one'), () => ada.attributes.hand.push('ace')]) {
+    for (const change of [
+      () => room.call(() => log.push('one')),
+      () => room.call(() => ada.attributes.hand.push('ace')),
+    ]) {
       server.run(3_000)
       const from = clients[1].messages.length
       change()
@@ -151,8 +166,10 @@ describe('attributes', () => {
       },
     })
     const from = clients[1].messages.length
-    room.schedule('deal', 0, false)
-    room.schedule('deal', 0, true)
+    room.call(() => {
+      room.schedule('deal', 0, false)
+      room.schedule('deal', 0, true)
+    })
     server.play(clients, 3)
     expect(got(clients[1], from)).toEqual([
       { room: { set: { round: 1, winner: 'Ada' } }, players: [] },
@@ -169,10 +186,12 @@ describe('attributes', () => {
       effects: { look: ({ data }) => void seen.push(data) },
     })
     const { table } = room.attributes
-    table.pile.push(1)
-    room.schedule('look', 0, table)
-    room.effect('look', table)
-    table.pile.push(2)
+    room.call(() => {
+      table.pile.push(1)
+      room.schedule('look', 0, table)
+      room.effect('look', table)
+      table.pile.push(2)
+    })
     server.play(clients, 3)
     expect(seen).toEqual([{ pile: [1] }, { pile: [1] }])
   })
@@ -182,15 +201,17 @@ describe('what rules do first', () => {
   it('arrives first: attributes, messages, warnings and kicks', () => {
     const { server, clients, room, ada, ben } = serve()
     const from = clients.map(({ messages }) => messages.length)
-    room.setAttributes({ round: 1 })
-    ada.setAttributes({ name: 'Ada' })
-    room.broadcast('told', { text: 'begins', seat: 0 })
-    room.setAttributes({ round: 2 })
-    room.send(ada, 'told', { text: 'secret', seat: 1 })
-    room.setAttributes({ round: 3 })
-    room.warn(ada, 'Hurry up.')
-    ben.setAttributes({ name: 'out' })
-    room.kick(ben, 'Too slow.')
+    room.call(() => {
+      room.setAttributes({ round: 1 })
+      ada.setAttributes({ name: 'Ada' })
+      room.broadcast('told', { text: 'begins', seat: 0 })
+      room.setAttributes({ round: 2 })
+      room.send(ada, 'told', { text: 'secret', seat: 1 })
+      room.setAttributes({ round: 3 })
+      room.warn(ada, 'Hurry up.')
+      ben.setAttributes({ name: 'out' })
+      room.kick(ben, 'Too slow.')
+    })
     server.play(clients, 2)
     expect(got(clients[0], from[0]).slice(0, 6)).toEqual([
       { room: { set: { round: 1 } }, players: [[1, { set: { name: 'Ada' } }]] },
@@ -211,10 +232,12 @@ describe('what rules do first', () => {
   it('reaches a player whom they kick until its connection closes after the tick', () => {
     const { server, clients, room, ben } = serve()
     const from = clients[1].messages.length
-    room.kick(ben, 'You are out.')
-    room.setAttributes({ round: 4 })
-    room.broadcast('told', { text: 'Ben is out', seat: 2 })
-    room.kick(ben, 'Twice.')
+    room.call(() => {
+      room.kick(ben, 'You are out.')
+      room.setAttributes({ round: 4 })
+      room.broadcast('told', { text: 'Ben is out', seat: 2 })
+      room.kick(ben, 'Twice.')
+    })
     expect(ben.connected).toBe(false)
     server.play([clients[0]], 2)
     expect(got(clients[1], from)).toEqual([{ room: { set: { round: 4 } }, players: [] }, 'Ben is out', 'You are out.'])
@@ -228,9 +251,11 @@ describe('what rules do first', () => {
     server.play([player], 90)
     const room = server.host.rooms.get('main') as Room<Cards>
     const from = watcher.messages.length
-    room.setAttributes({ round: 1 })
-    room.broadcast('told', { text: 'one', seat: 0 })
-    room.setAttributes({ round: 2 })
+    room.call(() => {
+      room.setAttributes({ round: 1 })
+      room.broadcast('told', { text: 'one', seat: 0 })
+      room.setAttributes({ round: 2 })
+    })
     server.play([player], 30)
     expect(watcher.messages).toHaveLength(from)
     server.play([player], 60)
@@ -244,9 +269,11 @@ describe('what rules do first', () => {
   it('makes one message of many changes', () => {
     const { server, clients, room, ada, ben } = serve()
     const [from = 0] = clients.map(({ messages }) => messages.length)
-    for (let round = 1; round <= 9; round++) room.setAttributes({ round })
-    for (const player of [ada, ben]) player.setAttributes({ name: 'x' })
-    room.broadcast('told', { text: 'go', seat: 0 })
+    room.call(() => {
+      for (let round = 1; round <= 9; round++) room.setAttributes({ round })
+      for (const player of [ada, ben]) player.setAttributes({ name: 'x' })
+      room.broadcast('told', { text: 'go', seat: 0 })
+    })
     server.play(clients, 2)
     expect(got(clients[0], from)).toHaveLength(2)
   })
@@ -257,10 +284,12 @@ describe('what rules do first', () => {
     const room = server.host.rooms.get('main') as Room<Cards>
     const from = clients[0]?.messages.length ?? 0
     const before = clients.map(({ messages }) => messages.length)
-    for (const player of room.players.values()) {
-      player.setAttributes({ hand: [`card ${player.seat}`] })
-      room.send(player, 'told', { text: 'yours', seat: player.seat })
-    }
+    room.call(() => {
+      for (const player of room.players.values()) {
+        player.setAttributes({ hand: [`card ${player.seat}`] })
+        room.send(player, 'told', { text: 'yours', seat: player.seat })
+      }
+    })
     server.play(clients, 2)
     expect(from).toBeGreaterThan(0)
     clients.forEach((client, i) => {
@@ -346,8 +375,10 @@ describe('what rules do first', () => {
       onLeave: (room, player) => room.setAttributes({ log: [...room.attributes.log, `left ${player.seat}`] }),
     })
     const from = clients[0].messages.length
-    room.setAttributes({ winner: 'Ben' })
-    room.close('Over.')
+    room.call(() => {
+      room.setAttributes({ winner: 'Ben' })
+      room.close('Over.')
+    })
     server.run(100)
     expect(got(clients[0], from)).toEqual([
       { room: { set: { winner: 'Ben' } }, players: [] },

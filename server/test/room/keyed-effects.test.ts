@@ -42,7 +42,7 @@ it('a newer save waits for a slow older one, and replaces those that wait', asyn
   const { asked, save, data } = database()
   const { room, run } = game({ effects: { save } })
   for (const coins of [10, 20, 30, 40]) {
-    room().effect('save', coins, ANN)
+    room().call(() => room().effect('save', coins, ANN))
     await run(100)
   }
   expect(data()).toEqual([10])
@@ -55,9 +55,9 @@ it('a newer save waits for a slow older one, and replaces those that wait', asyn
 it('a save that failed does not run again after a newer one', async () => {
   const { asked, save, data } = database()
   const { room, run } = game({ effects: { save } })
-  room().effect('save', 10, ANN)
+  room().call(() => room().effect('save', 10, ANN))
   await run(100)
-  room().effect('save', 20, ANN)
+  room().call(() => room().effect('save', 20, ANN))
   asked[0]?.answer.reject(new Error('no database'))
   await run(500)
   expect(data()).toEqual([10])
@@ -70,10 +70,12 @@ it('a save that failed does not run again after a newer one', async () => {
 it('a save that hangs counts as failed after 60 s, so that newer ones are saved', async () => {
   const { asked, save, data } = database()
   const { server, room, run } = game({ effects: { save } })
-  room().effect('save', 10, ANN)
+  room().call(() => room().effect('save', 10, ANN))
   await run(100)
-  room().effect('save', 20, ANN)
-  room().close()
+  room().call(() => {
+    room().effect('save', 20, ANN)
+    room().close()
+  })
   await run(59_000)
   expect(data()).toEqual([10])
   await run(3_000)
@@ -90,7 +92,7 @@ it('a player who reloads the page finds what the game saved, however slow the da
   const { asked, save } = database()
   const onJoin = async (of: Room<Walkers>, player: Player<Walkers>): Promise<void> => {
     await of.effectsDone('ann')
-    player.setAttributes({ points: store.get('ann') ?? 0 })
+    room().call(() => player.setAttributes({ points: store.get('ann') ?? 0 }))
   }
   const onLeave = (of: Room<Walkers>, { attributes }: Player<Walkers>): void =>
     of.effect('save', attributes.points, ANN)
@@ -105,7 +107,7 @@ it('a player who reloads the page finds what the game saved, however slow the da
   const before = server.join()
   await run(300)
   expect(player()?.attributes.points).toBe(0)
-  player()?.setAttributes({ points: 10 })
+  room().call(() => player()?.setAttributes({ points: 10 }))
   before.link.close({ code: 'LEFT', message: '' })
   await run(100)
   server.join()
@@ -120,11 +122,13 @@ it('a player who reloads the page finds what the game saved, however slow the da
 it('effects with another name or key do not wait', async () => {
   const { save, data } = database()
   const { room, run } = game({ effects: { save, log: save } })
-  room().effect('save', 1, ANN)
-  room().effect('save', 2, { key: 'bob' })
-  room().effect('log', 3, ANN)
-  room().effect('save', 4)
-  room().effect('save', 5)
+  room().call(() => {
+    room().effect('save', 1, ANN)
+    room().effect('save', 2, { key: 'bob' })
+    room().effect('log', 3, ANN)
+    room().effect('save', 4)
+    room().effect('save', 5)
+  })
   await run(100)
   expect(data()).toEqual([1, 2, 3, 4, 5])
 })
@@ -148,7 +152,7 @@ it('a game that saves in each tick gets its saves done, also if standbys are alw
   server.join()
   hold()
   for (let n = 0; n < 60; n++) {
-    room().effect('save', n, ANN)
+    room().call(() => room().effect('save', n, ANN))
     server.run(1000 / 60)
     hold(core.match.tick - 5)
   }
@@ -161,12 +165,12 @@ it('a game that saves in each tick gets its saves done, also if standbys are alw
 it('a newer save of another room on this server replaces an older one', async () => {
   const { asked, save, data } = database()
   const { server, room, run } = game({ effects: { save } })
-  room().effect('save', 'old', ANN)
+  room().call(() => room().effect('save', 'old', ANN))
   await run(100)
   asked[0]?.answer.reject(new Error('no database'))
   await settled()
   server.join('other')
-  room('other').effect('save', 'new', ANN)
+  room('other').call(() => room('other').effect('save', 'new', ANN))
   await run(100)
   asked.at(-1)?.answer.resolve()
   await run(60_000)
@@ -177,7 +181,7 @@ it('standbys learn the key, and the shard that continues the room keeps the orde
   const { server, core, room, hold } = protectedRoom({ effects: { save: () => {} } })
   server.join()
   hold(-1)
-  room().effect('save', 10, ANN)
+  room().call(() => room().effect('save', 10, ANN))
   server.run(20)
   expect(unpackNotes(core.backup.keyframe().session)).toContainEqual([
     'effect',
@@ -195,8 +199,10 @@ it('a player who joins again can wait for the save of the last visit, even if th
   const stored = new Map<string, unknown>()
   const { asked, save } = database()
   const { server, room, run } = game({ effects: { save } })
-  room().effect('save', 10, ANN)
-  room().close()
+  room().call(() => {
+    room().effect('save', 10, ANN)
+    room().close()
+  })
   await run(100)
   server.join('next')
   const loaded: unknown[] = []
@@ -216,9 +222,11 @@ it('a save for which there is no place replaces none', async () => {
   const { asked, save, data } = database()
   const { room, run } = game({ effects: { save, load: () => new Promise(() => {}) } })
   const large = 'x'.repeat(65_000)
-  for (let n = 0; n < 258; n++) room().effect('load', large)
-  for (const coins of [10, 20, 30]) room().effect('save', coins, ANN)
-  expect(() => room().effect('save', large, ANN)).toThrow('16 MiB')
+  room().call(() => {
+    for (let n = 0; n < 258; n++) room().effect('load', large)
+    for (const coins of [10, 20, 30]) room().effect('save', coins, ANN)
+  })
+  expect(() => room().call(() => room().effect('save', large, ANN))).toThrow('16 MiB')
   await run(100)
   asked[0]?.answer.resolve()
   await run(100)
@@ -228,8 +236,10 @@ it('a save for which there is no place replaces none', async () => {
 it('waiting for a failed save makes it run again at once', async () => {
   const { asked, save } = database()
   const { server, room, run } = game({ effects: { save } })
-  room().effect('save', 10, ANN)
-  room().close()
+  room().call(() => {
+    room().effect('save', 10, ANN)
+    room().close()
+  })
   for (let n = 0; n < 5; n++) {
     await run(20_000)
     asked[n]?.answer.reject(new Error('no database'))
@@ -246,7 +256,7 @@ it('waiting for a failed save makes it run again at once', async () => {
 it('effectsDone rejects with TIMED_OUT after 8 s, and a game that ignores this does not end the process', async () => {
   const { save } = database()
   const { room, run } = game({ effects: { save } })
-  room().effect('save', 10, ANN)
+  room().call(() => room().effect('save', 10, ANN))
   void room().effectsDone('ann')
   const codes: unknown[] = []
   room()

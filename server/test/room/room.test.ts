@@ -113,11 +113,13 @@ describe('a room', () => {
     const [one, two] = [server.join(), server.join()]
     const room = server.host.rooms.get('main') as Room<Walkers>
     const second = room.players.get(2)
-    if (second !== undefined) room.kick(second, 'Too loud.')
+    room.call(() => {
+      if (second !== undefined) room.kick(second, 'Too loud.')
+    })
     server.play([one], 3)
     expect(two.closed).toEqual({ code: 'KICKED', message: 'Too loud.' })
     expect(room.players.size).toBe(1)
-    room.close('The match is over.')
+    room.call(() => room.close('The match is over.'))
     server.run(50)
     expect(one.of('bye')[0]).toEqual({ t: 'bye', code: 'ROOM_CLOSED', message: 'The match is over.' })
     expect(server.host.rooms.size).toBe(0)
@@ -231,9 +233,11 @@ describe('a running room', () => {
     expect(one.of('attr').at(-1)?.players).toEqual([[2, { set: { name: 'p2', points: 0 } }]])
     const room = server.host.rooms.get('main') as Room<Walkers>
     const before = one.of('attr').length
-    room.setAttributes({ round: 1 })
-    room.setAttributes({ round: 2 })
-    room.players.get(1)?.setAttributes({ points: 3 })
+    room.call(() => {
+      room.setAttributes({ round: 1 })
+      room.setAttributes({ round: 2 })
+    })
+    room.call(() => room.players.get(1)?.setAttributes({ points: 3 }))
     server.play([one, two], 3)
     expect(one.of('attr').slice(before)).toEqual([
       { t: 'attr', tick: expect.any(Number), room: { set: { round: 2 } }, players: [[1, { set: { points: 3 } }]] },
@@ -251,7 +255,7 @@ describe('a running room', () => {
         void calls.push([players.size, world.walker.count, attributes.round]),
     })
     server.play([server.join(), server.join()], 2)
-    server.host.rooms.get('main')?.setAttributes({ round: 7 })
+    room.call(() => server.host.rooms.get('main')?.setAttributes({ round: 7 }))
     server.host.close()
     expect(calls).toEqual(['leave', 'leave', [0, 2, 7]])
   })
@@ -265,9 +269,9 @@ describe('a running room', () => {
     server.play([client], 30)
     expect(server.host.rooms.get('main')?.players.get(1)?.attributes.points).toBe(5)
     const room = server.host.rooms.get('main') as Room<Walkers>
-    room.emit('shot', { by: 1 })
+    room.call(() => room.emit('shot', { by: 1 }))
     server.play([client], 6)
     expect(client.statuses.every((status) => status === 'ok')).toBe(true)
-    expect(() => room.emit('bang' as 'shot', {})).toThrow('BAD_ARGUMENT')
+    expect(() => room.call(() => room.emit('bang' as 'shot', {}))).toThrow('BAD_ARGUMENT')
   })
 })

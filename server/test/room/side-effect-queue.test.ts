@@ -33,7 +33,7 @@ describe('an effect', () => {
     })
     server.join()
     hold()
-    room().effect('score', { points: 5 })
+    room().call(() => room().effect('score', { points: 5 }))
     tick(5)
     const said = core.match.tick - 4
     expect(done).toEqual([])
@@ -75,7 +75,7 @@ describe('an effect', () => {
       },
     })
     server.join()
-    room().effect('score')
+    room().call(() => room().effect('score'))
     for (let n = 0; n < 100; n++) {
       server.run(100)
       await Promise.resolve()
@@ -103,8 +103,10 @@ describe('an effect', () => {
       { onEffectsDone: (id) => void ended.push(id) },
     )
     server.join()
-    room().effect('score')
-    room().close()
+    room().call(() => {
+      room().effect('score')
+      room().close()
+    })
     server.run(20)
     hold()
     expect(server.host.rooms.size).toBe(0)
@@ -135,9 +137,9 @@ describe('an effect', () => {
       { onEffectsDone: () => void ended.push(server.scheduler.now()) },
     )
     server.join()
-    room().effect('score', 10)
+    room().call(() => room().effect('score', 10))
     const fromMs = server.scheduler.now()
-    room().close()
+    room().call(() => room().close())
     for (let n = 0; n < 42; n++) {
       isUp = n >= 30
       server.run(60_000)
@@ -156,8 +158,10 @@ describe('an effect', () => {
     const { server, room, line } = protectedRoom({ effects: { score } }, { onEffectsDone: (id) => void ended.push(id) })
     Object.assign(line, { heir: 'standbys' })
     server.join()
-    room().effect('score')
-    room().close()
+    room().call(() => {
+      room().effect('score')
+      room().close()
+    })
     server.run(900_000)
     expect(ended).toEqual([])
     server.host.runner.unfinished.makeWay('main')
@@ -192,8 +196,10 @@ describe('an effect', () => {
       },
     })
     server.join()
-    room().effect('score', 10)
-    room().close()
+    room().call(() => {
+      room().effect('score', 10)
+      room().close()
+    })
     for (let n = 0; n < 332; n++) {
       isUp = n >= 300
       server.run(1000)
@@ -212,7 +218,7 @@ describe('an effect', () => {
         async onLeave(of) {
           of.effect('score', 'at once')
           await Promise.resolve()
-          of.effect('score', 'later')
+          room().call(() => of.effect('score', 'later'))
         },
       },
       { onEffectsDone: (id) => void ended.push(id) },
@@ -220,7 +226,7 @@ describe('an effect', () => {
     server.join()
     const before = room().tick
     hold()
-    room().close()
+    room().call(() => room().close())
     server.run(20)
     hold()
     server.run(500)
@@ -293,20 +299,24 @@ describe('an effect', () => {
     const { forRules } = core
     server.host.runner.dropRoom('main', LOST)
     const late = forRules as unknown as ReturnType<typeof server.host.rooms.get>
-    late?.effect('score', 1)
+    room().call(() => late?.effect('score', 1))
     expect(server.lines.at(-1)).toMatchObject({ event: 'effects-given-up', level: 'error', room: 'main' })
   })
 
   it('is refused if it has no rule, if its data is not plain or too large, and while 4,000 others are unfinished', () => {
     const { server, room, hold } = protectedRoom({ effects: { score: () => {} } })
     hold(-1)
-    expect(() => room().effect('scroe')).toThrow(/rules\.effects\.scroe/)
-    expect(() => room().effect('toString')).toThrow(/has no function/)
-    expect(() => room().effect('score', () => {})).toThrow(/the data of "score" is/)
-    expect(() => room().effect('score', 'x'.repeat(70_000))).toThrow(/70005 bytes, but at most 65536/)
-    expect(() => room().effect('score', 1, { key: '' })).toThrow(/a string of 0 characters/)
-    for (let n = 0; n < 4_000; n++) room().effect('score', n)
-    expect(() => room().effect('score', 'lost')).toThrow(/4000 unfinished effects/)
+    expect(() => room().call(() => room().effect('scroe'))).toThrow(/rules\.effects\.scroe/)
+    expect(() => room().call(() => room().effect('toString'))).toThrow(/has no function/)
+    expect(() => room().call(() => room().effect('score', () => {}))).toThrow(/the data of "score" is/)
+    expect(() => room().call(() => room().effect('score', 'x'.repeat(70_000)))).toThrow(
+      /70005 bytes, but at most 65536/,
+    )
+    expect(() => room().call(() => room().effect('score', 1, { key: '' }))).toThrow(/a string of 0 characters/)
+    room().call(() => {
+      for (let n = 0; n < 4_000; n++) room().effect('score', n)
+    })
+    expect(() => room().call(() => room().effect('score', 'lost'))).toThrow(/4000 unfinished effects/)
     expect(server.lines.at(-1)?.message).toMatch(/rules\.effects\.score was given up.* Its data: "lost"$/)
   })
 
@@ -333,7 +343,7 @@ describe('an effect', () => {
       gems: [id],
     }))
     hold()
-    room().effect('save', items)
+    room().call(() => room().effect('save', items))
     server.run(20)
     const notes = unpackNotes(core.backup.keyframe().session)
     expect(notes?.find(([kind]) => kind === 'effect')?.[4]).toEqual(items)
@@ -346,7 +356,7 @@ describe('an effect', () => {
     const rules = { ...walkerRules, effects: { score: ({ data }: Done) => void done.push(data) } }
     const server = new TestServer<Walkers>(walkers, rules)
     server.join()
-    server.host.rooms.get('main')?.effect('score', 1)
+    room().call(() => server.host.rooms.get('main')?.effect('score', 1))
     server.run(20)
     expect(done).toEqual([1])
   })
@@ -404,15 +414,15 @@ describe('a named timer', () => {
     server.join()
     const now = core.match.tick
     const from = stream.records.length
-    room().schedule('note', 50, 'once')
-    const every = room().scheduleEvery('note', 100, { every: 1 })
+    room().call(() => room().schedule('note', 50, 'once'))
+    const every = room().call(() => room().scheduleEvery('note', 100, { every: 1 }))
     tick(14)
     expect(ran).toEqual([
       [now + 3, 'once'],
       [now + 6, { every: 1 }],
       [now + 12, { every: 1 }],
     ])
-    every.cancel()
+    room().call(() => every.cancel())
     tick(20)
     expect(ran).toHaveLength(3)
     const [once, again] = stream.notes(from).map(([, id]) => id)
@@ -432,18 +442,20 @@ describe('a named timer', () => {
     const timers = Object.fromEntries(names.map((name) => [name, () => void ran.push(name)]))
     const make = () => partsOf({ timers }).timers
     const before = make()
-    for (const name of ['b', 'a', 'd', 'c']) before.schedule(0, 100, false, name, null)
-    before.schedule(0, 50, false, 'first', null)
+    room().call(() => {
+      for (const name of ['b', 'a', 'd', 'c']) before.schedule(0, 100, false, name, null)
+      before.schedule(0, 50, false, 'first', null)
+    })
     const after = make()
     carry(before, after)
-    after.schedule(0, 100, false, 'last', null)
+    room().call(() => after.schedule(0, 100, false, 'last', null))
     after.run(10)
     expect(ran).toEqual(names)
   })
 
   it('is refused if it has no rule', () => {
     const { room } = protectedRoom({ timers: {} }, { development: true })
-    expect(() => room().schedule('gone', 1)).toThrow(/rules\.timers\.gone/)
+    expect(() => room().call(() => room().schedule('gone', 1))).toThrow(/rules\.timers\.gone/)
   })
 })
 
@@ -486,15 +498,17 @@ describe('messages', () => {
   it('to a client that were lost with the connection are sent again, and none twice', () => {
     const { server, room, texts } = protectedRoom()
     const client = server.join()
-    for (const text of ['a', 'b', 'c']) room().broadcast('said', { text, seat: 0 })
+    room().call(() => {
+      for (const text of ['a', 'b', 'c']) room().broadcast('said', { text, seat: 0 })
+    })
     server.run(20)
     client.link.close(LOST)
     server.run(20)
-    room().broadcast('said', { text: 'd', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'd', seat: 0 }))
     const again = server.connect()
     again.hello({ resume: client.welcome?.resume, heard: 1 })
     server.run(40)
-    room().broadcast('said', { text: 'e', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'e', seat: 0 }))
     server.run(40)
     expect(again.messages[0]?.t).toBe('welcome')
     expect(texts(again)).toEqual(['b', 'c', 'd', 'e'])
@@ -505,7 +519,9 @@ describe('messages', () => {
     const { server, room, hold, texts } = protectedRoom()
     const client = server.join()
     hold()
-    for (const text of ['a', 'b']) room().broadcast('said', { text, seat: 0 })
+    room().call(() => {
+      for (const text of ['a', 'b']) room().broadcast('said', { text, seat: 0 })
+    })
     server.run(40)
     const again = server.connect()
     again.hello({ resume: client.welcome?.resume, heard: 0 })

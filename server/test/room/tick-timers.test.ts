@@ -61,7 +61,7 @@ describe('a timer that throws', () => {
   it('and repeats makes up for no run, and counts its interval from the next success', () => {
     const ticks: number[] = []
     const { room, tick, copied } = start({ beat: (room) => void (ticks.push(room.tick) < 6 && fail()) })
-    room().scheduleEvery('beat', 50)
+    room().call(() => room().scheduleEvery('beat', 50))
     tick(45)
     expect([gapsOf(ticks).slice(0, 8), copied().length]).toEqual([[1, 2, 4, 8, 16, 3, 3, 3], 1])
   })
@@ -69,10 +69,10 @@ describe('a timer that throws', () => {
   it('holds up no other, and can be cancelled while it waits', () => {
     const [broken, sound] = [vi.fn(fail), vi.fn()]
     const { room, tick, copied } = start({ broken, sound })
-    const timer = room().schedule('broken', 0)
-    room().schedule('sound', 0)
+    const timer = room().call(() => room().schedule('broken', 0))
+    room().call(() => room().schedule('sound', 0))
     tick(2)
-    timer.cancel()
+    room().call(() => timer.cancel())
     broken.mockClear()
     tick(20)
     expect([broken.mock.calls.length, sound.mock.calls.length, copied()]).toEqual([0, 1, []])
@@ -96,8 +96,10 @@ describe('a timer that throws', () => {
           room.schedule('ring', 500, 'last')
         },
       })
-      const timers = [1, 2, 3].map((n) => room().schedule('ring', 200, n))
-      for (const name of ['meddle', 'tidy']) room().schedule(name, 0)
+      const timers = [1, 2, 3].map((n) => room().call(() => room().schedule('ring', 200, n)))
+      room().call(() => {
+        for (const name of ['meddle', 'tidy']) room().schedule(name, 0)
+      })
       tick(4)
       const rows = copied()
       tick(60)
@@ -127,7 +129,7 @@ describe('an async timer', () => {
       await settled()
       rig.tick(3)
     }
-    rig.room().schedule('load', 0)
+    rig.room().call(() => rig.room().schedule('load', 0))
     rig.tick(3)
     return { ...rig, end, state: () => [load.mock.calls.length, rig.room().attributes.round, rig.copied().length] }
   }
@@ -160,7 +162,7 @@ describe('an async timer', () => {
 
   it('is not retried if it was unscheduled while it waited', async () => {
     const { room, end, state } = waiting(2)
-    room().unschedule('load')
+    room().call(() => room().unschedule('load'))
     await end('reject')
     expect(state()).toEqual([1, 0, 0])
   })

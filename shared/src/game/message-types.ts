@@ -45,7 +45,9 @@ export type AnswerOf<S extends Shape, Name extends keyof S['toServer']> = Receiv
   AnswerFields<S['toServer'][Name]>
 >
 
-type Returned<Answer> = keyof Answer extends never ? unknown : SentValues<Answer> | PromiseLike<SentValues<Answer>>
+type Returned<Answer> = keyof Answer extends never
+  ? unknown
+  : SentValues<Answer> | PromiseLike<SentValues<Answer> | (() => SentValues<Answer>)>
 
 /** What the rules' function for a message returns: the answer if it is a request, and otherwise anything. */
 export type HandlerResult<M> = M extends { readonly '#': RequestField<infer Answer> } ? Returned<Answer> : unknown

@@ -1,5 +1,4 @@
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
-import { openStretches } from '../../../server/src/room/rules/async-stretches.ts'
 
 /** Virtual time advances in steps of 5 ms. Between two steps, the callbacks of resolved promises run. */
 const STEP_MS = 5
@@ -12,7 +11,7 @@ const PROMISE_TURNS = 8
 export async function passUntil(time: VirtualScheduler, timeMs: number, stepMs = STEP_MS): Promise<void> {
   while (time.now() < timeMs) {
     time.runUntil(Math.min(timeMs, time.now() + stepMs))
-    for (let turn = 0; turn < PROMISE_TURNS || openStretches.count > 0; turn++) await undefined
+    for (let turn = 0; turn < PROMISE_TURNS; turn++) await undefined
   }
 }
 

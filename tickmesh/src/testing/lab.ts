@@ -12,14 +12,7 @@ import {
   type Room,
   spectateOver,
 } from '@tickmesh/client'
-import {
-  type BotGateway,
-  type HostOptions,
-  needsDatabase,
-  openStretches,
-  RoomHost,
-  type Rules,
-} from '@tickmesh/server/host'
+import { type BotGateway, type HostOptions, needsDatabase, RoomHost, type Rules } from '@tickmesh/server/host'
 import { accountFromAuth, MemoryStore, Saves, type Store } from '@tickmesh/server/memory-saves'
 import { type Game, type ImpairmentOptions, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
 import {
@@ -176,8 +169,7 @@ export class Lab<S extends Shape> {
     const end = this.scheduler.now() + maxMs
     while (this.scheduler.now() < end && !isDone()) {
       this.scheduler.runUntil(Math.min(end, this.scheduler.now() + STEP_MS))
-      do await Promise.resolve()
-      while (openStretches.count > 0)
+      await Promise.resolve()
       if (this.realIoWaiter.isNeeded()) await this.realIoWaiter.pass(STEP_MS)
     }
   }

@@ -123,7 +123,7 @@ export class TestMatch<S extends Shape> implements Play {
 
   /**
    * The room as your rules have it. Use it to set up what a test needs, such as
-   * `match.room.spawn('ball', { x: 100 })`, and to read what clients do not know.
+   * `match.room.call(() => match.room.spawn('ball', { x: 100 }))`, and to read what clients do not know.
    */
   get room(): Room<S> {
     const room = this.#lab.host.rooms.get(ROOM)

@@ -16,7 +16,7 @@ type AnyPlayer = Player<WaitingShape>
 export interface WaitingRoomOptions<S extends Shape> {
   /** Whether the room is between two games. Only then do ready buttons work. */
   isWaiting(room: Room<S>): boolean
-  /** Starts a game, once all humans are ready. Their `isReady` is false again by then. */
+  /** Starts a game, once all humans are ready. Their `isReady` is false again by then. It cannot be `async`. */
   start(room: Room<S>): unknown
   /** How many players a game needs, including bots. 1 by default. */
   readonly minPlayers?: number
@@ -68,7 +68,7 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
   return {
     ...rules,
     onJoin(room, player) {
-      player.attributes.name = uniqueName(room, player)
+      room.beforeHook(() => void (player.attributes.name = uniqueName(room, player)))
       return after(rules.onJoin?.(room, player), () => {
         fillHost(room, player)
         // A bot sends no `ready`, but it can be the player that `minPlayers` waits for.
@@ -76,20 +76,27 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
       })
     },
     onLeave(room, player, reason) {
-      if (player.attributes.isHost) passHostOn(room)
-      return after(rules.onLeave?.(room, player, reason), () => startIfReady(room))
+      if (player.attributes.isHost) room.beforeHook(() => passHostOn(room))
+      return after(
+        rules.onLeave?.(room, player, reason),
+        () => startIfReady(room),
+        () => room.players.size > 0,
+      )
     },
     onDisconnect(room, player, reason) {
-      if (player.attributes.isHost) awaitHost(room)
+      if (player.attributes.isHost) room.beforeHook(() => awaitHost(room))
       return rules.onDisconnect?.(room, player, reason)
     },
     onReconnect(room, player) {
-      if (player.attributes.isHost) room.unschedule(HOST_TIMER)
-      fillHost(room, player)
+      room.beforeHook(() => {
+        if (player.attributes.isHost) room.unschedule(HOST_TIMER)
+        fillHost(room, player)
+      })
       return rules.onReconnect?.(room, player)
     },
     onRestore(room) {
-      if (playersOf(room).some(({ attributes, connected }) => attributes.isHost && !connected)) awaitHost(room)
+      if (playersOf(room).some(({ attributes, connected }) => attributes.isHost && !connected))
+        room.beforeHook(() => awaitHost(room))
       return rules.onRestore?.(room)
     },
     timers: { ...rules.timers, [HOST_TIMER]: passHostOn },
@@ -110,9 +117,14 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
   }
 }
 
-/** Runs `next` when a hook has finished, whether or not the hook is `async`. */
-function after(result: unknown, next: () => unknown): unknown {
-  return result instanceof Promise ? result.then(next) : next()
+/** Runs `next` in the call that finishes a hook. For an `async` hook without writes, `isNeeded` says if there is one. */
+function after(result: unknown, next: () => unknown, isNeeded = () => true): unknown {
+  if (typeof result === 'function') return result
+  if (typeof Object(result).then !== 'function') return next()
+  return Promise.resolve(result).then((write) => {
+    if (typeof write === 'function') return () => after(write(), next, isNeeded)
+    return isNeeded() ? next : undefined
+  })
 }
 
 /** During `onLeave`, `room.players` still has the leaver. */

@@ -374,7 +374,7 @@ it('bots fill only the seats that the rules give the room, and follow when these
   await match.join()
   const counts = []
   for (const seats of [2, 4, 3]) {
-    match.room.setSeats(seats)
+    match.room.call(() => match.room.setSeats(seats))
     await match.run(1_000)
     counts.push(match.room.players.size)
   }
@@ -385,10 +385,10 @@ it('after the seats were lowered, as many bots leave as a person needs, and none
   const { lab, count } = matchWith({ ...still, fill: 4, mayChange: ({ seats }) => seats === 4 })
   await lab.join({ path })
   await lab.run(1_000)
-  lab.host.rooms.get('main')?.setSeats(1)
+  room.call(() => lab.host.rooms.get('main')?.setSeats(1))
   await expect(lab.join({ path })).rejects.toThrow('ROOM_FULL')
   expect(count()).toEqual({ people: 1, bots: 3, reserved: 0 })
-  lab.host.rooms.get('main')?.setSeats(2)
+  room.call(() => lab.host.rooms.get('main')?.setSeats(2))
   expect((await lab.join({ path })).seat).toBe(2)
   expect(count()).toEqual({ people: 2, bots: 0, reserved: 0 })
 })

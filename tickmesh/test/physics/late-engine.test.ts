@@ -40,7 +40,7 @@ it('testMatch waits for the Rapier of a further game', async () => {
   const cave = lateGame('cave')
   const match = testMatch(hall, {}, { games: [{ game: cave, rules }] })
   const { seat } = await match.join()
-  match.room.travel(match.room.players.get(seat), { game: 'cave', room: 'cave-1' })
+  match.room.call(() => match.room.travel(match.room.players.get(seat), { game: 'cave', room: 'cave-1' }))
   await match.run(1_000)
   expect(match.roomOf(cave, 'cave-1').players.size).toBe(1)
 })

@@ -172,7 +172,7 @@ describe('testMatch', () => {
   it('fails with the stack of the rules if they throw', async () => {
     const match = testMatch(game, rules)
     await match.join()
-    match.room.setAttributes({ it: 99 })
+    match.room.call(() => match.room.setAttributes({ it: 99 }))
     const error = await match.run(1_000).catch((error: unknown) => error)
     expect(error).toMatchObject({ message: expect.stringContaining('onTick broke') })
     expect((error as Error).stack).toContain('tag-game.ts')
@@ -231,7 +231,9 @@ describe('testMatch', () => {
     const match = testMatch(game, rules)
     await match.join()
     expect(() => {
-      for (let n = 0; n < 300; n++) match.room.spawn('dot')
+      match.room.call(() => {
+        for (let n = 0; n < 300; n++) match.room.spawn('dot')
+      })
     }).toThrow(/no entity "dot" can be spawned.*raise `max` in defineGame/)
   })
 

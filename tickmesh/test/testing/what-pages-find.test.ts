@@ -63,9 +63,11 @@ describe('a page that handles a message', () => {
       isThere = id !== 0 && view.find(id) !== undefined
     })
     ann.room.onEvent('appeared', ({ chest }) => seen.push(`event of ${chest === id ? 'it' : 'another'}`))
-    const chest = match.room.spawn('chest', { gold: 7 })
-    match.room.emit('appeared', { chest: chest.id })
-    match.room.broadcast('said', { text: 'look', seat: 0, chest: chest.id })
+    const chest = match.room.call(() => match.room.spawn('chest', { gold: 7 }))
+    match.room.call(() => {
+      match.room.emit('appeared', { chest: chest.id })
+      match.room.broadcast('said', { text: 'look', seat: 0, chest: chest.id })
+    })
     await match.run(500)
     expect(seen).toEqual(['message', 'event of it', 'frame', 'entity'])
   })

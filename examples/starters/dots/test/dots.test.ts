@@ -16,10 +16,12 @@ test('a big dot eats a smaller one, which starts again', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join()
   const bob = await match.join()
-  for (const dot of match.room.world.dot) {
-    if (dot.owner) dot.x = 500
-    if (dot.owner === ann.seat) dot.size = 80
-  }
+  match.room.call(() => {
+    for (const dot of match.room.world.dot) {
+      if (dot.owner) dot.x = 500
+      if (dot.owner === ann.seat) dot.size = 80
+    }
+  })
   await match.run(100)
   const sizeOf = (seat: number) => match.state('dot').find(({ owner }) => owner === seat)?.size
   expect(sizeOf(ann.seat)).toBeGreaterThan(80)

@@ -31,8 +31,10 @@ test('a trembling thumb does not correct other players', async () => {
 test('a goal counts once, and play goes on in the middle', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join()
-  match.room.world.ball.at(0).x = pitch.halfLength - 30
-  match.room.world.ball.at(0).vx = 500
+  match.room.call(() => {
+    match.room.world.ball.at(0).x = pitch.halfLength - 30
+    match.room.world.ball.at(0).vx = 500
+  })
   await match.run(1_000)
   expect(match.room.attributes).toMatchObject({ blue: 1, red: 0, phase: 'goal' })
   expect(ann.events('goal')).toHaveLength(1)
@@ -55,8 +57,10 @@ test('the teams stay balanced when players join and leave', async () => {
 test('when the time is up, the better team wins, and a new match begins', async () => {
   const match = testMatch(game, rules)
   await match.join()
-  match.room.setAttributes({ red: 2 })
-  match.room.world.clock.at(0).left = 0.2
+  match.room.call(() => {
+    match.room.setAttributes({ red: 2 })
+    match.room.world.clock.at(0).left = 0.2
+  })
   await match.run(500)
   expect(match.room.attributes.phase).toBe('over')
   await match.run(8_000)
@@ -80,8 +84,10 @@ test('the winner of a ranked match leads the leaderboard', async () => {
   expect(match.room.attributes.phase).toBe('wait')
   await match.join({ auth: 'ann' })
   expect(bob.own('player').team).toBe('red')
-  match.room.setAttributes({ red: 1 })
-  match.room.world.clock.at(0).left = 0
+  match.room.call(() => {
+    match.room.setAttributes({ red: 1 })
+    match.room.world.clock.at(0).left = 0
+  })
   await match.run(1_500)
   expect(match.state('player')).toHaveLength(2)
   expect((await match.room.board('ranked')).top.map(({ name }) => name)).toEqual(['bob', 'ann'])

@@ -23,7 +23,7 @@ test('three rounds lead to the podium, and back to the ready buttons', async () 
   ann.send('ready', { on: true })
   for (const round of ['coins', 'bomb', 'ice', 'podium']) {
     await match.until(() => roundOf(match) === round)
-    match.room.world.stage.at(0).left = 0.02
+    match.room.call(() => (match.room.world.stage.at(0).left = 0.02))
   }
   await match.until(() => roundOf(match) === 'waiting')
   await match.run(200)
@@ -44,7 +44,7 @@ test('who runs off the ice is out', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join()
   await match.join()
-  Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 20 })
+  match.room.call(() => Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 20 }))
   ann.hold({ move: { x: 1, y: 0 } })
   await match.until(() => ann.events('splash').length === 1)
   expect(ann.state('animal').map(({ isOut }) => isOut)).toEqual([true, false])
@@ -53,7 +53,7 @@ test('who runs off the ice is out', async () => {
 test('no one is out while the ice round is announced', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join()
-  Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 23 })
+  match.room.call(() => Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 23 }))
   await match.join()
   ann.hold({ move: { x: 1, y: 0 } })
   await match.run(2000)
@@ -63,8 +63,10 @@ test('no one is out while the ice round is announced', async () => {
 test('equal points share a place, and the podium stays when a winner leaves', async () => {
   const match = testMatch(game, rules)
   const [ann, bob] = [await match.join(), await match.join(), await match.join()]
-  for (const player of match.room.players.values()) player.attributes.points = player.seat <= bob.seat ? 5 : 1
-  Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 0.02 })
+  match.room.call(() => {
+    for (const player of match.room.players.values()) player.attributes.points = player.seat <= bob.seat ? 5 : 1
+    Object.assign(match.room.world.stage.at(0), { round: 'ice', left: 0.02 })
+  })
   await match.until(() => roundOf(match) === 'podium')
   ann.leave()
   await match.run(300)
@@ -80,7 +82,7 @@ test('a player who is away keeps the seat until the match is over', async () => 
   bob.disconnect()
   await match.run(1000)
   expect(match.room.players.size).toBe(2)
-  Object.assign(match.room.world.stage.at(0), { round: 'podium', left: 0.02 })
+  match.room.call(() => Object.assign(match.room.world.stage.at(0), { round: 'podium', left: 0.02 }))
   await match.run(1000)
   expect(match.room.players.size).toBe(1)
 })

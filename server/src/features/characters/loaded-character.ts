@@ -46,7 +46,7 @@ export class LoadedCharacter implements Owner {
   noteChange(): void {
     const { transaction } = this.#parts.match
     this.#changedIn = transaction.serial
-    transaction.changedSavedData()
+    transaction.madeLastingChange()
   }
 
   get isChangedInCall(): boolean {

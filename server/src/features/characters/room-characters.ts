@@ -51,7 +51,7 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
 interface Edit {
   readonly slot: LoadedCharacter
   readonly before: Values
-  readonly draft: Values
+  readonly tree: DraftTree
 }
 
 const REPLACED: CloseReason = {
@@ -249,11 +249,12 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.#parts.match.transaction.enter()
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map(
-      (slot): Edit => ({ slot, before: slot.value, draft: new DraftTree('the character', slot.value).root.proxy }),
+      (slot): Edit => ({ slot, before: slot.value, tree: new DraftTree('the character', slot.value) }),
     )
+    const drafts = edits.map(({ tree }) => tree.root.proxy)
     this.#isEditing = true
     try {
-      const result = edit(...(edits.map(({ draft }) => draft) as never[]))
+      const result = edit(...(drafts as never[]))
       if (isThenable(result)) {
         result.then(undefined, () => {})
         wrong('the function of change is async.', 'Wait first, and then call change.')
@@ -263,6 +264,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       return result
     } finally {
       this.#isEditing = false
+      for (const { tree } of edits) tree.endedRoots = drafts
     }
   }
 
@@ -272,8 +274,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.belongings?.write(slot.player.seat)
   }
 
-  #packEdit({ slot, before, draft }: Edit): CharacterData {
-    const data = { ...draft }
+  #packEdit({ slot, before, tree }: Edit): CharacterData {
+    const data: Record<string, unknown> = { ...tree.root.proxy }
     // The function may have changed the entity, too.
     const now = this.#refreshed(slot).value
     const changed: SavedField[] = []

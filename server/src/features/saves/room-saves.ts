@@ -127,10 +127,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     const [{ answers }, { characters }] = [parts, this]
     const { hooks, features } = parts
     this.#edits = features.add(characters && new RoomEdits({ characters, hooks, handle, owned, run, allFields, log }))
-    if (claims !== undefined)
-      match.transaction.listeners.onWorldWrite = (owner) => {
-        match.transaction.hasUnsavedChange ||= owner === 0 || rules.keepEntities === true
-      }
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database })
     run.room = {

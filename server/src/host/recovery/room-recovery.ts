@@ -47,7 +47,7 @@ export interface RecoveryHost {
 }
 
 /** A part of `HostOptions`, which pure code cannot import. */
-interface RecoveryOptions extends Pick<RoomOptions, 'caller' | 'restartMs'>, UndoneCallOptions {
+interface RecoveryOptions extends Pick<RoomOptions, 'restartMs'>, UndoneCallOptions {
   readonly saves?: Saves | undefined
   readonly codeHash?: string | undefined
   readonly clusterMs?: (() => number) | undefined
@@ -144,14 +144,14 @@ export class RoomRecovery {
    */
   finishEnded(id: string, copy: RoomReplica | UnreadCopy): Promise<void> | undefined {
     const { games, effectKeys, unfinished } = this.#host
-    const { saves, timer, caller } = this.#options
+    const { saves, timer } = this.#options
     // A release that can resume no match at all is a deploy, too.
     const head = headOfCopy(copy instanceof RoomReplica ? copy : copy.source)
     if (head !== undefined) this.deploys.arrived(head, false, this.#wallMs)
     const work =
       copy instanceof RoomReplica
         ? this.#host.closeUnregistered(id, copy)
-        : endWithoutWorld(copy, { id, games, effectKeys, saves, timer, caller, log: this.#log })
+        : endWithoutWorld(copy, { id, games, effectKeys, saves, timer, log: this.#log })
     const finish = (closed: Awaited<typeof work>) => {
       closed.ending?.comesFromJournal()
       unfinished.add(closed)

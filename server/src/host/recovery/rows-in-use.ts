@@ -20,7 +20,7 @@ export function rowsInUse(room: ServerRoom): string[] {
 function playerOfCode({ match, parts, seats }: ServerRoom): ServerPlayer | undefined {
   if (parts.hooks.player !== undefined) return parts.hooks.player
   const { stepping, touching } = match.sim.context
-  const isInStep = stepping !== 0 || touching !== undefined
-  const seat = isInStep ? new Culprit().note(match.sim).seat : parts.hooks.awaitingStay?.seat
-  return [...seats.players, ...seats.pendingJoins.players].find((player) => player.seat === seat)
+  if (stepping === 0 && touching === undefined) return undefined
+  const { seat } = new Culprit().note(match.sim)
+  return seats.players.find((player) => player.seat === seat)
 }

@@ -34,7 +34,7 @@ function pauseOf({ room, log }: RoomContext): DebugPause {
   throw new NetError('NOT_READY', `the room "${room.id}" has run no tick yet.`, 'Try again in a second.')
 }
 
-/** Writes as `async` rules do between two ticks. So the same checks apply, and the next tick records the change. */
+/** Writes in a call, as the rules do. So the same checks apply, and the next tick records the change. */
 function setField({ entity: id, field, value }: Args, { room }: RoomContext): { readonly value: unknown } {
   const { world } = room.match.sim
   const entity = typeof id === 'number' ? world.find(id) : undefined
@@ -47,8 +47,7 @@ function setField({ entity: id, field, value }: Args, { room }: RoomContext): { 
     throw new NetError('BAD_ARGUMENT', `${entity.type} has no field "${field}".`, `Its fields: ${names}.`)
   const misfit = misfitOf(found.field, found.name, value, true)
   if (misfit !== undefined) throw new NetError('BAD_ARGUMENT', `${entity.type}.${field} ${misfit.problem}.`)
-  room.time.handle.wake()
-  world.assign(entity, { [found.name]: value })
+  room.forRules.call(() => world.assign(entity, { [found.name]: value }))
   return { value: toPlain(Reflect.get(entity, found.name)) }
 }
 

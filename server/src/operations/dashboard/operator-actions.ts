@@ -36,7 +36,7 @@ export const OPERATOR_ACTIONS: Actions = {
       const message = textOf(args, 'reason') || 'An operator removed you from this room.'
       refuseUnlessSteady(room)
       const { who, forRules, connection } = playerOf(room, args)
-      room.forRules.kick(forRules, message)
+      room.forRules.call(() => room.forRules.kick(forRules, message))
       if (room.lifecycle.pause !== undefined) connection.end({ code: 'KICKED', message })
       return { account: accountOf(who.identity) }
     },
@@ -46,7 +46,7 @@ export const OPERATOR_ACTIONS: Actions = {
     at: 'room',
     run(_args, { room }) {
       refuseUnlessSteady(room)
-      room.forRules.allowReturn()
+      room.forRules.call(() => room.forRules.allowReturn())
     },
   },
   'room.close': {
@@ -58,7 +58,7 @@ export const OPERATOR_ACTIONS: Actions = {
       room.lifecycle.pause?.end()
       // Close the room as the rules do, not by `closeRoom`. A last tick then tells the standbys that the match has
       // ended, so no standby continues it.
-      room.forRules.close(message)
+      room.forRules.call(() => room.forRules.close(message))
       host.runner.recovery?.closed(room)
     },
   },

@@ -5,7 +5,6 @@ import { matchIdOf } from '../state/match-id.ts'
 
 /** One player's time in a room. `async` functions of the rules may outlast it. */
 export interface Stay {
-  readonly seat: number
   /** The room's check of calls for players who have left. Undefined for spectators. */
   readonly lateCalls: DepartedPlayerGuard | undefined
   /** Wakes the player's room. Undefined for spectators. */
@@ -16,34 +15,8 @@ export interface Stay {
    * - gone: the player is not in the room any more, or did not get in.
    */
   state: 'here' | 'leaving' | 'gone'
-  /** True while an `async` `onJoin` runs for the player. It is not in the room yet, or has left already. */
+  /** True while an `async` `onJoin` waits. The player is not in the room yet. */
   isJoining: boolean
-  runningHooks: number
-}
-
-/** One call of the rules. */
-export interface CallContext {
-  readonly matchId: string
-  /** The stay of the player that the hook or handler got as its argument. Undefined for a call without a player. */
-  readonly stay: Stay | undefined
-  /** Called when this call changes saved data or queues an effect. */
-  readonly onLastingChange?: (() => void) | undefined
-  /** True if no tick runs before the call has ended, so that no crash can split it. */
-  readonly holdsTicks?: boolean | undefined
-  /** True until the promise that the function has returned is settled. */
-  isWaiting: boolean
-}
-
-export type PromiseState = 'pending' | 'fulfilled' | 'rejected'
-
-/** Knows to which call the running code of the rules belongs, also after an `await`. */
-export interface Caller {
-  context: CallContext | undefined
-  stateOf(promise: PromiseLike<unknown>): PromiseState
-  /** Calls `run` when the promise may have been settled, before any other code goes on after an `await`. */
-  watch(promise: PromiseLike<unknown>, run: () => void): void
-  /** Call this with a match's id before its rules, and without one after them. A hang or a crash is blamed on that match. */
-  running(match?: string): void
 }
 
 export class LateCallError extends NetError {
@@ -52,7 +25,7 @@ export class LateCallError extends NetError {
     super(
       'BAD_STATE',
       `${call} came too late: the player has left while the function was waiting.`,
-      'After each `await`, return if `player.hasLeft` is true.',
+      'Check `player.hasLeft` in the function that writes.',
     )
   }
 }
@@ -62,40 +35,30 @@ interface LateRoom {
   readonly publicSeed: number
   readonly log: Log
   readonly development: boolean
-  readonly caller?: Caller | undefined
 }
 
-/** Decides about late calls in one room. Sockets of databases may keep this object for long, so it is small. */
+/** Warns of late calls in one room. */
 export class DepartedPlayerGuard {
   readonly room: string
   readonly matchId: string
   private readonly log: Log
   private readonly development: boolean
-  private readonly caller: Caller | undefined
   /** The functions that the log has named. */
   private readonly warned = new Set<string>()
 
-  constructor({ id, publicSeed, log, development, caller }: LateRoom) {
+  constructor({ id, publicSeed, log, development }: LateRoom) {
     this.matchId = matchIdOf(id, publicSeed)
     this.room = id
     this.log = log
     this.development = development
-    this.caller = caller
   }
 
-  /** Call this when the rules do something for a player. If it has left, ends its `onJoin`, or warns in development. */
+  /** Call this when the rules do something for a player. If it has left, warns in development. */
   check(player: string, stay: Stay, call: string): void {
     if (stay.state !== 'gone') return
-    if (stay.isJoining && this.caller?.context?.stay === stay) throw new LateCallError(call)
     if (!this.development || this.warned.has(call)) return
     this.warned.add(call)
-    const message = `${call} did nothing, because the player has left. After an \`await\` and in timers, look at \`player.hasLeft\` first.`
+    const message = `${call} did nothing, because the player has left. In timers, and in the function that an async rule returns, look at \`player.hasLeft\` first.`
     this.log({ level: 'warn', event: 'player-has-left', message, room: this.room, player })
-  }
-
-  /** Returns the stay of the player for whom the rules run now, if it is in this room. */
-  get callingStay(): Stay | undefined {
-    const stay = this.caller?.context?.stay
-    return stay?.lateCalls === this ? stay : undefined
   }
 }

@@ -235,7 +235,7 @@ export interface Player<S extends Shape = Shape> {
    */
   readonly isBot: boolean
   /**
-   * True once the player has left permanently, from `onLeave` on. Check it after each `await` and in timers: calls for
+   * True once the player has left permanently, from `onLeave` on. Check it in timers and after waiting: calls for
    * this player then have no effect, and `player.seat` may belong to another player.
    */
   readonly hasLeft: boolean
@@ -357,7 +357,7 @@ export interface Room<S extends Shape = Shape> {
    *     onCreate: (room) => room.setSeats(room.options.mode === 'duel' ? 2 : 8)
    *
    * The number survives failovers, live migrations, restarts and upgrades. If a new version has a lower `maxPlayers`,
-   * that is the limit. In an `async` `onCreate`, call it early. The lobby waits for it for 3 s. Then it assumes
+   * that is the limit. The lobby waits for an `async` `onCreate` for 3 s. Then it assumes
    * `maxPlayers`, and players beyond `count` get `ROOM_FULL` when they join.
    */
   setSeats(count: number): void
@@ -411,6 +411,18 @@ export interface Room<S extends Shape = Shape> {
     message: Name,
     values: SentValues<S['toClient'][Name]>,
   ): void
+  /**
+   * Runs a synchronous function as a call of the rules, at once, and returns its result. Code that is no rule, such as a
+   * route, a callback or a test, can change the room only in this way. If the function throws, it has changed nothing.
+   *
+   *     room.call(() => room.spawn('crate', { x: 10 }))
+   *     await room.save() // if you must know that it is saved
+   *
+   * Inside a call of this room, it is a part of that call. Throws NOT_READY while the room migrates, and BAD_STATE once it has ended or moved.
+   */
+  call<Result>(run: () => Result): Result
+  /** @internal For `withWaitingRoom`: its writes before a hook do not keep that hook from being `async`. */
+  beforeHook(write: () => void): void
   /** @internal The compiler's error for a call shows what to write instead. */
   readonly after?: { readonly 'Use room.schedule(name, ms, data), with a function in rules.timers': never }
   /** @internal */
@@ -419,8 +431,8 @@ export interface Room<S extends Shape = Shape> {
    * Runs `rules.timers[name]` with `data` once, `ms` from now, rounded to whole ticks and at least one tick later. The
    * timer survives a crash, a deploy and a throw of its function. `data` is plain data of at most 1 kB, packed.
    *
-   * An `async` function runs again after a throw only if it has changed nothing before its last `await`. After a crash
-   * during such a wait, it runs again, too.
+   * The timer of an `async` function lives until the function that it returns has run. If you stop the timer meanwhile,
+   * that function does not run.
    */
   schedule(name: string, ms: number, data?: unknown): Timer
   /** Like `schedule`, but runs the function every `ms`. After a throw, it makes up for no missed run. */
@@ -460,8 +472,10 @@ export interface Room<S extends Shape = Shape> {
    */
   effectsDone(key: string): Promise<void>
   /**
-   * Saves now, and resolves when the database has all changes so far. Rooms also save automatically, so await this only
-   * before you confirm something such as a payment. It rejects if the room migrates or is lost first.
+   * Saves now. If a request's handler calls this, its response waits until the database has the call's changes.
+   *
+   * The promise resolves when the database has all changes so far, for code that is no rule. Rooms also save
+   * automatically, so use this only to confirm something such as a payment. It rejects if the room migrates or is lost first.
    *
    * The code is NOT_READY if the room migrates, and ROOM_LOST if the database refuses the room. While the database is
    * unreachable, the promise stays pending.
@@ -556,19 +570,21 @@ type CommandRules<S extends Shape> = {
 /**
  * Your game's server logic (`rules`).
  *
- * Its functions may be `async`, except those of `interest` and `answers`. Players wait for `onCreate`, `onRestore` and `onJoin`, up
- * to 10 s. Nothing waits for the others. After an `await`, the match has advanced: `find` entities again by their `id`,
- * and return if `player.hasLeft` is true.
+ * Only synchronous code changes a room. An `async` rule reads and waits, and then returns the function that writes.
+ * That function runs in the next tick, as a call of its own, unless the room has ended or moved:
+ *
+ *     async onJoin(room, player) {
+ *       const profile = await load(player.identity.id)
+ *       return () => room.spawn('ship', { owner: player.seat, skin: profile.skin })
+ *     }
+ *
+ * Players wait for `onCreate`, `onRestore` and `onJoin`, up to 10 s. `interest` and `answers` cannot be `async`.
  *
  * A call that throws has changed nothing. The log has the error, and the match continues:
  * - `onJoin`: the player is refused. `messages`: a request fails, and the sender stays.
  * - `onTick`, `timers`, `answers`, `effects`: the function runs again later.
  * - `commands`: the tick runs again without the step that has sent the command.
  * - `onCreate`: the room closes. `onRestore`: the room resumes again, and ends if it keeps failing.
- *
- * Each stretch between two `await`s counts as one call. Change a character, a saved field or a persistent world only
- * in the last one, or `await room.save()` right after the change. `onCreate` and `onRestore` are exempt. Two functions
- * that one promise wakes can fail together.
  */
 export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
   onCreate?(room: Room<S>): unknown

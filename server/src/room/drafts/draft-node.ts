@@ -32,6 +32,8 @@ export interface NodeOwner {
   readonly name: string
   readonly root: DraftNode
   readonly edit: Edit
+  /** Set once the data has been taken from the drafts: their roots. A later write to a part of them could only get lost. */
+  readonly endedRoots: readonly object[] | undefined
   /** Undefined if the data is only a copy, which any write may change. */
   readonly gate: WriteGate | undefined
 }
@@ -149,9 +151,9 @@ export class DraftNode implements ProxyHandler<Target> {
   }
 
   set(target: Target, key: PropertyKey, value: unknown): boolean {
-    // Rules may set the same value in each tick. `enter` can undo a failed call, so it comes before the last look.
-    if (this.#hasLeaf(target, key, value)) this.owner.gate?.enter()
-    if (!this.#hasLeaf(target, key, value)) this.#assign(target, key, value)
+    // Rules may set the same value in each tick. That changes nothing, but is allowed only where a write is.
+    if (this.#hasLeaf(target, key, value) && this.owner.endedRoots === undefined) this.owner.gate?.enter()
+    else this.#assign(target, key, value)
     return true
   }
 
@@ -241,7 +243,12 @@ export class DraftNode implements ProxyHandler<Target> {
   }
 
   #write<Result>(run: () => Result): Result {
-    const { gate } = this.owner
+    const { gate, endedRoots, name } = this.owner
+    // An object that the rules have taken out is their own.
+    if (endedRoots?.some((root) => contains(root, this.proxy))) {
+      const problem = `the rules wrote to ${name} after its \`change\` had ended. The write would be lost.`
+      throw new NetError('BAD_STATE', problem, 'Make all writes inside the function that you pass to `change`.')
+    }
     return gate === undefined ? run() : gate.write(run)
   }
 
@@ -354,7 +361,7 @@ export class DraftNode implements ProxyHandler<Target> {
 
   #outdated(what: string): NetError {
     const { name } = this.owner
-    const remedy = `Read it from ${name} again, as after each \`await\`. To change a copy, make one with \`structuredClone\`.`
+    const remedy = `Read it from ${name} again. To change a copy, make one with \`structuredClone\`.`
     return new NetError('BAD_STATE', `the rules wrote to ${what} ${name}. The write would be lost.`, remedy)
   }
 }
@@ -364,6 +371,10 @@ const OF_FROZEN_DATA = { enableAutoFreeze: true } as const
 
 function draftOf(data: Container): Container {
   return create(data, OF_FROZEN_DATA)[0]
+}
+
+function contains(tree: unknown, part: object): boolean {
+  return tree === part || (isContainer(tree) && Object.values(tree).some((inner) => contains(inner, part)))
 }
 
 export function isContainer(value: unknown): value is Container {

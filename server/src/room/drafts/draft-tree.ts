@@ -17,6 +17,7 @@ export class DraftTree implements NodeOwner {
   readonly name: string
   readonly root: DraftNode
   readonly gate: WriteGate | undefined
+  endedRoots: readonly object[] | undefined = undefined
   #edit: Edit | undefined = undefined
 
   /** Without a gate, the tree is only a copy, and the caller reads from it what the rules have written. */

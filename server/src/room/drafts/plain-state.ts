@@ -13,9 +13,6 @@ export interface Version {
 
 /** The room's `Transaction`. */
 interface StateTransaction {
-  begin(): void
-  commit(): void
-  rollBack(): void
   onUndo(undo: () => void): void
   onCommit(action: () => void): void
   beforeEnd(finisher: () => void): void
@@ -28,8 +25,8 @@ export interface StateParts<V extends Version> {
   readonly transaction: StateTransaction
   /** If true, no version shows the middle of a call. A message that follows the call's first write comes after all its changes. */
   readonly showsOnlyResults?: boolean
-  /** Runs before each write, and may refuse it. Returns the result of the transaction's `enter`. */
-  enter(): boolean
+  /** Runs before each write, and may refuse it. */
+  enter(): void
   /** Returns the version for `data`, which contains drafts. Throws if that is not allowed, which fails the call. */
   next(data: Readonly<Record<string, unknown>>, before: V): V
 }
@@ -114,27 +111,13 @@ export class PlainState<V extends Version> implements WriteGate {
     this.#tree?.advance(version.value)
   }
 
-  enter(): boolean {
-    return this.#isWriting || this.#parts.enter()
+  enter(): void {
+    if (!this.#isWriting) this.#parts.enter()
   }
 
   write<Result>(run: () => Result): Result {
     if (this.#isWriting) return run()
-    if (this.enter()) return this.#edit(run)
-    const { transaction } = this.#parts
-    // A write outside any call is a transaction of its own.
-    transaction.begin()
-    try {
-      const result = this.#edit(run)
-      transaction.commit()
-      return result
-    } catch (error) {
-      transaction.rollBack()
-      throw error
-    }
-  }
-
-  #edit<Result>(run: () => Result): Result {
+    this.enter()
     const { transaction } = this.#parts
     if (!this.#isEditing) {
       const before = this.#latest

@@ -37,7 +37,7 @@ const UNSURE_HEIRS: readonly Heir[] = [undefined, 'outbox', 'standbys']
  */
 export type TableChange = { readonly is: 'added'; readonly id: string } | { readonly is: 'dropped' | 'due' | 'emptied' }
 
-export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer' | 'caller'> {
+export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer'> {
   /** The id of the room's game, for the outbox. */
   readonly game?: string | undefined
   /** The server's dispatcher. */
@@ -101,10 +101,10 @@ export class SideEffectQueue implements StateOwner {
   /** The time that `run` has got, until it returns. */
   private runMs: number | undefined
 
-  constructor(rules: EffectFunctions = {}, { effectKeys, id, game, publicSeed, log, timer, caller }: EffectsOptions) {
+  constructor(rules: EffectFunctions = {}, { effectKeys, id, game, publicSeed, log, timer }: EffectsOptions) {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
-    this.options = { id, game, publicSeed, log, timer, caller }
+    this.options = { id, game, publicSeed, log, timer }
     this.ids = new EffectIds(id, publicSeed)
     this.dispatcher = effectKeys ?? new EffectDispatcher()
   }

@@ -90,8 +90,10 @@ function runLastHooks(parts: ClosingParts, reason: CloseReason): void {
   const callsRules = !closePolicy.haveHooksRun && (!isRefused || hooks.hasBegun)
   if (callsRules && !isRefused && reason.code !== 'INTERNAL') {
     inbox.finishAll()
+    hooks.resumeDue()
     parts.answers?.run()
   }
+  hooks.end()
   inbox.clear()
   features.services.savedSeats?.sleep()
   seats.end(reason, callsRules)

@@ -13,7 +13,6 @@
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type EpochTriple, hashTick } from '@tickmesh/shared/internal'
-import { isThenable } from '../../log/catch-game-errors.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
@@ -157,14 +156,14 @@ export class Lifecycle {
     const result = lifecycleHooks.onRestore()
     match.inTick = false
     // If the first tick has to wait, copies for standbys must name the tick that they contain.
-    if (isThenable(result)) match.tick = lastTick
+    if (result !== undefined) match.tick = lastTick
     this.prepare(result, 'onRestore')
   }
 
-  /** `result` is what the function `rules[name]` returned. */
-  private prepare(result: unknown, name: string): void {
-    if (!isThenable(result)) return
-    const { time, hooks } = this.parts
+  /** Holds the ticks while `rules[name]` waits. */
+  private prepare(result: Promise<void> | undefined, name: string): void {
+    if (result === undefined) return
+    const { time } = this.parts
     const { timer } = this.options
     const preparation: Preparation = {
       state: 'running',
@@ -185,7 +184,7 @@ export class Lifecycle {
     this.preparation = preparation
     time.handle.pause()
     preparation.cancelLimit = timer?.wakeAt(timer.nowMs() + MAX_PREPARATION_MS, () => end('failed', tooSlow(name)))
-    hooks.count(result).then(
+    result.then(
       () => end('done'),
       (error: unknown) => end('failed', error),
     )

@@ -1,4 +1,3 @@
-import { isThenable } from '../../log/catch-game-errors.ts'
 import { failureLine } from '../../log/game-error-log-line.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import { type LifecycleParts, MAX_PREPARATION_MS, tooSlow } from './lifecycle.ts'
@@ -8,17 +7,17 @@ import { type LifecycleParts, MAX_PREPARATION_MS, tooSlow } from './lifecycle.ts
  * too long, the last hooks follow.
  */
 export function restoreToEnd(
-  { hooks, lifecycleHooks }: Pick<LifecycleParts, 'hooks' | 'lifecycleHooks'>,
+  { lifecycleHooks }: Pick<LifecycleParts, 'lifecycleHooks'>,
   { id, timer, log }: Pick<RoomOptions, 'id' | 'timer' | 'log'>,
 ): Promise<unknown> | undefined {
   const failed = (error: unknown) =>
     log(failureLine('hook-failed', 'rules.onRestore failed in a match that ends. The cause', error, { room: id }))
   try {
     const result = lifecycleHooks.onRestore()
-    if (!isThenable(result)) return undefined
+    if (result === undefined) return undefined
     return new Promise((resolve, reject) => {
       const cancel = timer?.wakeAt(timer.nowMs() + MAX_PREPARATION_MS, () => reject(tooSlow('onRestore')))
-      hooks.count(result).finally(cancel).then(resolve, reject)
+      result.finally(cancel).then(resolve, reject)
     }).catch(failed)
   } catch (error) {
     return void failed(error)

@@ -30,9 +30,7 @@ export class AttributeSet {
       transaction,
       enter: () => {
         this.beforeWrite?.()
-        const isOpen = transaction.enter()
-        if (owner === 'room') transaction.listeners.onWorldWrite?.(0)
-        return isOpen
+        transaction.enter()
       },
       next(data, before) {
         const version = checkedAttributes(owner, data, before)

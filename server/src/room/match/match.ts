@@ -92,7 +92,7 @@ export class Match {
     const guard = development ? new DeterminismGuard() : undefined
     const events = new PackedEventLog(game)
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secretSeed })
-    this.transaction = new Transaction(this.sim.world)
+    this.transaction = new Transaction(this.sim.world, () => this.inTick && !this.isOver)
     this.sim.world.policy = this.writes = new RoomWritePolicy(this.sim)
     this.sim.context.past = {
       forget: () => this.past?.forget(),

@@ -119,9 +119,7 @@ export class PrivateState implements StateOwner {
       showsOnlyResults: true,
       enter: () => {
         this.beforeWrite?.()
-        const isOpen = transaction.enter()
-        transaction.listeners.onWorldWrite?.(0)
-        return isOpen
+        transaction.enter()
       },
       next: checkedState,
     })

@@ -5,7 +5,6 @@ import type { ThrownCall } from '../../log/thrown-call.ts'
 import type { SnapshotExtras } from '../../tick/snapshot-extras.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
-import type { Caller } from '../api/departed-player-guard.ts'
 import type { StandbyStream } from './standby-stream.ts'
 
 export interface RoomOptions {
@@ -36,8 +35,8 @@ export interface RoomOptions {
   readonly log: Log
   /** SHA-256, except on a server in the browser. */
   readonly hashOf: (text: string) => Uint8Array
-  /** Tells late calls of `async` functions from others. Undefined where that is not possible, as in browsers. */
-  readonly caller?: Caller | undefined
+  /** Hears which match's rules run, and then without an id that they are over. A hang or a crash is blamed on that match. */
+  readonly crashes?: { running(match?: string): void } | undefined
   readonly clock: { nowMs(): number }
   /** Packs and reads large worlds and levels between the ticks of all rooms. */
   readonly slicedJobs: TimeSlicedJobs

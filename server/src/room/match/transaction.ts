@@ -2,16 +2,15 @@
  * Makes a call of the game's code all or nothing. Whatever the rules can change records here how it is undone, or
  * waits here until the call has ended. Transactions nest: the commit of an inner one hands its entries to the outer.
  */
+import { NetError } from '@tickmesh/shared'
 import type { World } from '@tickmesh/shared/internal'
 import { WorldUndoLog } from './world-undo-log.ts'
 
 type Action = () => void
 
 interface Listeners {
-  /** Called when the rules change an entity with this owner. It is 0 for a grid and the room's attributes, too. */
-  onWorldWrite?: ((owner: number) => void) | undefined
-  /** Set while `async` functions wait. It opens the transaction of the one that goes on, or throws. */
-  beforeChange?: Action | undefined
+  /** Called when `hasWritten` becomes true. */
+  onFirstWrite?: Action | undefined
   /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
   onFault?: ((error: unknown) => void) | undefined
   /** Called when a call changes saved data or queues an effect. Both outlast the match. */
@@ -21,12 +20,10 @@ interface Listeners {
 export class Transaction {
   readonly listeners: Listeners = {}
   readonly world: WorldUndoLog
-  /** Counts the changes, so that a call can tell whether it has made any. */
-  changes = 0
+  /** Each write sets this. A call clears it, to learn whether it has written. */
+  hasWritten = true
   /** Numbers the transactions, so that a part can record in which one it has changed. */
   serial = 0
-  /** True if saved data has changed since this was reset, or since the rules began to wait for `room.save()`. */
-  hasUnsavedChange = false
   readonly #undos: Action[] = []
   readonly #held: Action[] = []
   readonly #finishers: Action[] = []
@@ -36,8 +33,11 @@ export class Transaction {
   #depth = 0
   /** What an undo or a held action writes belongs to no call. */
   #isEnding = false
+  #isServerWriting = false
+  readonly #isTicking: () => boolean
 
-  constructor(world: World) {
+  constructor(world: World, isTicking: () => boolean) {
+    this.#isTicking = isTicking
     this.world = new WorldUndoLog(world, this)
   }
 
@@ -55,12 +55,29 @@ export class Transaction {
     this.#starts[at + 2] = this.world.mark()
   }
 
-  /** Call this before a change. Returns false if it belongs to no call, and so counts at once. */
-  enter(): boolean {
-    if (this.#isEnding) return false
-    this.listeners.beforeChange?.()
-    this.changes++
-    return this.#depth > 0
+  /** Call this before a write that only the rules make. Throws outside a call. */
+  enter(): void {
+    if (this.#depth === 0) throw outsideCall()
+    if (!this.hasWritten) this.listeners.onFirstWrite?.()
+    this.hasWritten = true
+  }
+
+  /** Like `enter`, for a write to the world. Returns false if it is the server's own, and so needs no undo. */
+  enterWorld(): boolean {
+    if (this.#isEnding || (this.#depth === 0 && (this.#isServerWriting || this.#isTicking()))) return false
+    this.enter()
+    return true
+  }
+
+  /** Lets the server's own code write to the world between ticks, as when a room resumes or ends. */
+  asServer<Result>(run: () => Result): Result {
+    const wasWriting = this.#isServerWriting
+    this.#isServerWriting = true
+    try {
+      return run()
+    } finally {
+      this.#isServerWriting = wasWriting
+    }
   }
 
   /** A rollback restores the world first, and then calls these functions, newest first. */
@@ -90,13 +107,8 @@ export class Transaction {
     this.onCommit(send)
   }
 
-  changedSavedData(): void {
-    if (this.#depth === 0 || this.#isEnding) return
-    this.hasUnsavedChange = true
-    this.listeners.onLastingChange?.()
-  }
-
-  queuedEffect(): void {
+  /** Call this when the rules change saved data or queue an effect. */
+  madeLastingChange(): void {
     if (this.#depth > 0 && !this.#isEnding) this.listeners.onLastingChange?.()
   }
 
@@ -134,4 +146,12 @@ export class Transaction {
     }
     this.#isEnding = wasEnding
   }
+}
+
+function outsideCall(): NetError {
+  return new NetError(
+    'BAD_STATE',
+    'the room was changed outside a call of its rules, as after an `await`, or in a callback, a route or a test.',
+    'In an `async` rule, return the function that writes: `await load(id); return () => room.spawn(…)`. Elsewhere, write inside `room.call(() => { … })`.',
+  )
 }

@@ -25,8 +25,7 @@ const WHOLE_WORLD = -2
 const spareCopies = new WeakMap<CompiledGame, { readonly copies: Int32Array[]; used: number }>()
 
 interface Owner {
-  readonly listeners: { readonly onWorldWrite?: ((owner: number) => void) | undefined }
-  enter(): boolean
+  enterWorld(): boolean
 }
 
 export class WorldUndoLog implements WorldUndo {
@@ -64,19 +63,16 @@ export class WorldUndoLog implements WorldUndo {
 
   writing(view: RowView): void {
     const type = view._type
-    if (type === undefined || !this.#transaction.enter() || view.ints !== this.#world.ints) return
+    if (type === undefined || !this.#transaction.enterWorld() || view.ints !== this.#world.ints) return
     this.#saveRow(type as CompiledEntity, view.row)
-    this.#transaction.listeners.onWorldWrite?.((view as View).owner)
   }
 
   writingRow(table: number, row: number): void {
-    if (!this.#transaction.enter()) return
-    this.#saveRow(this.#world.table(table).type, row)
-    this.#transaction.listeners.onWorldWrite?.(0)
+    if (this.#transaction.enterWorld()) this.#saveRow(this.#world.table(table).type, row)
   }
 
   writingInt(at: number): void {
-    if (!this.#transaction.enter()) return
+    if (!this.#transaction.enterWorld()) return
     const ints = this.#room(3)
     ints[this.#length++] = this.#world.ints[at] as number
     ints[this.#length++] = at
@@ -85,7 +81,7 @@ export class WorldUndoLog implements WorldUndo {
 
   spawning(table: number, row: number): void {
     this.writingInt(HEADER_COUNTS + table)
-    if (this.#transaction.enter()) this.#saveRow(this.#world.table(table).type, row)
+    if (this.#transaction.enterWorld()) this.#saveRow(this.#world.table(table).type, row)
   }
 
   takingId(): void {

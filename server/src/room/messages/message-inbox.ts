@@ -156,7 +156,7 @@ export class MessageInbox {
   private mayBeAsync(index: number): boolean {
     const { calls, rules } = this.hookRunner
     const handle = rules.messages?.[this.match.game.toServer[index]?.name ?? '']
-    return this.isAsync[index] ?? (calls.running > 0 || calls.hasEnded || isAsyncFunction(handle))
+    return this.isAsync[index] ?? (calls.running > 0 || isAsyncFunction(handle))
   }
 
   /** Applies everything that a player has sent. Call this before the player leaves. */

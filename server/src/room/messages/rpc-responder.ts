@@ -18,8 +18,7 @@ import { packToClient } from '../connection/player-connection.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { endIdle } from '../players/player-idle-mode.ts'
-import { AsyncCall } from '../rules/async-call.ts'
-import type { HookRunner } from '../rules/hook-runner.ts'
+import type { Continuation, HookRunner } from '../rules/hook-runner.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -56,35 +55,39 @@ export class RpcResponder {
     const asked = { player, name, request, number }
     // A client's own limit does not count the requests that have timed out, and other clients may have no limit.
     if (player.messages.unanswered >= MAX_WAITING_REQUESTS) return this.send(asked, TOO_MANY)
-    const run = () => hookRunner.rules.messages?.[name]?.(hookRunner.room, player.forRules, values)
+    this.call(asked, () => hookRunner.rules.messages?.[name]?.(hookRunner.room, player.forRules, values))
+  }
+
+  private call(asked: Asked, run: () => unknown): void {
     let send = (): void => {}
-    const finish = (result: unknown): void => {
-      send = this.answer(asked, result)
+    let saved: Promise<void> | undefined
+    const options = {
+      finish: (result: unknown) => void (send = this.answer(asked, result)),
+      onSave: (promise: Promise<void>) => void (saved = promise),
     }
     try {
-      const result = hookRunner.transact(player, run, { finish })
-      if (!(result instanceof AsyncCall)) return send()
-      hookRunner.watch(
-        this.answerLater(asked, result, () => send()),
-        `messages.${name}`,
-        player,
-      )
+      const result = this.hookRunner.transact(asked.player, run, options)
+      if (result instanceof Promise) this.defer(asked, result, (rest) => this.call(asked, rest))
+      else if (saved === undefined) send()
+      // The call has counted, so it must not be reported as failed. If the save fails, the room has moved or is lost.
+      else
+        this.defer(
+          asked,
+          saved.then(send, () => {}),
+          () => {},
+        )
     } catch (error) {
       this.fail(asked, error)
     }
   }
 
-  private async answerLater(asked: Asked, call: AsyncCall, send: () => void): Promise<void> {
-    const { messages } = asked.player
-    messages.unanswered++
-    try {
-      await call
-      send()
-    } catch (error) {
-      this.fail(asked, error, call.hasCommitted)
-    } finally {
-      messages.unanswered--
+  private defer({ name, player }: Asked, promise: Promise<unknown>, next: (rest: Continuation) => void): void {
+    player.messages.unanswered++
+    const resume = (rest: Continuation): void => {
+      player.messages.unanswered--
+      next(rest)
     }
+    this.hookRunner.defer(promise, { name: `messages.${name}`, player, resume })
   }
 
   /** Returns a function that sends the result. Throws if that does not match the declared answer. */
@@ -107,12 +110,12 @@ export class RpcResponder {
   }
 
   /** Only a refusal reaches the client with its text. Any other error may contain secrets, and goes to the log. */
-  private fail(asked: Asked, error: unknown, hasCommitted = false): void {
+  private fail(asked: Asked, error: unknown): void {
     const { player, name } = asked
     this.hookRunner.tap?.('to', player.seat, `${name} (error)`, errorOf(error).message)
     if (error instanceof NetError && error.code === 'REQUEST_REFUSED')
       return this.send(asked, REFUSED, cutText(String(error.text), MAX_REFUSAL_LENGTH))
-    this.hookRunner.failed(`messages.${name}`, error, player, { hasCommitted })
+    this.hookRunner.failed(`messages.${name}`, error, player)
     this.send(asked, FAILED)
   }
 

@@ -71,12 +71,10 @@ export class ServerPlayer {
     this.seat = seat
     this.who = who
     this.stay = {
-      seat,
       lateCalls: options.lateCalls,
       wakeRoom: options.wakeRoom,
       state: 'here',
       isJoining: false,
-      runningHooks: 0,
     }
     this.attributes = new AttributeSet(game.playerAttributes, 'player', options.transaction)
     this.connection = new PlayerConnection(link, options)

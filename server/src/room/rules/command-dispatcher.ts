@@ -5,9 +5,8 @@
 import { NetError } from '@tickmesh/shared'
 import { MAX_EVENTS_PER_TICK, type QueuedCommand } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
-import { AsyncCall } from './async-call.ts'
 import { Culprit, type FailedCall } from './culprit.ts'
-import type { HookRunner } from './hook-runner.ts'
+import type { Continuation, HookRunner } from './hook-runner.ts'
 
 export class CommandDispatcher {
   /** Gets each command that has thrown, and was undone. If it returns, the next command runs. */
@@ -87,41 +86,20 @@ export class CommandDispatcher {
     const { hookRunner, match } = this
     const { name = '' } = match.game.commands[index] ?? {}
     const { commands } = hookRunner.rules
-    const frequent = commands?.[name]
-    if (frequent === undefined) return
-    const run = (): unknown => {
-      // The step's writes are a part of the command, so an `async` one counts as failed even before its own first write.
-      match.transaction.enter()
-      return commands?.[name]?.(hookRunner.room, values)
-    }
+    if (commands?.[name] === undefined) return
     let result: unknown
     try {
-      result = hookRunner.transact(undefined, run, { frequent })
+      result = hookRunner.transact(undefined, () => commands[name]?.(hookRunner.room, values))
     } catch (error) {
       return this.onThrow({ culprit, name: `commands.${name}`, error })
     }
-    if (result instanceof AsyncCall) this.follow(result, `commands.${name}`, culprit)
+    if (result instanceof Promise) this.defer(result, `commands.${name}`)
   }
 
-  private follow(call: AsyncCall, name: string, culprit: Culprit): void {
+  /** If the tick's steps are undone, their next run calls the command again. So only a commit continues it. */
+  private defer(promise: Promise<unknown>, name: string): void {
     const { hookRunner, match } = this
-    if (call.hasFailed) {
-      hookRunner.watch(call, name)
-      return this.onThrow({ culprit, name: undefined, error: call.error })
-    }
-    match.transaction.onCommit(() => hookRunner.watch(call, name))
-    // The next run calls the command again, so this call must not go on after its `await`.
-    match.transaction.onUndo(() => {
-      call.then(undefined, () => {})
-      call.fail(runsAgain(name))
-    })
+    const resume = (rest: Continuation) => hookRunner.call(name, undefined, rest)
+    match.transaction.onCommit(() => hookRunner.defer(promise, { name, resume }))
   }
-}
-
-function runsAgain(name: string): NetError {
-  return new NetError(
-    'BAD_STATE',
-    `this call of ${name} was undone while it was waiting, because other code of its tick has thrown.`,
-    'Do not catch this error. The tick has run again, with its commands.',
-  )
 }

@@ -6,8 +6,8 @@ import { type CompiledEntity, GAME_STEP, type Simulation } from '@tickmesh/share
 
 export interface FailedCall {
   readonly culprit: Culprit
-  /** The function that has thrown. Undefined if it is `async`, and so is reported when its promise rejects. */
-  readonly name: string | undefined
+  /** The function that has thrown. */
+  readonly name: string
   readonly error: unknown
 }
 

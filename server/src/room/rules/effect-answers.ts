@@ -19,8 +19,8 @@ import type { ServerPlayer } from '../players/player.ts'
 import { PlayerFacade } from '../players/player-facade.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
-import { AsyncCall } from './async-call.ts'
 import { BackOff } from './back-off.ts'
+import { mustNotWait } from './call-errors.ts'
 import type { HookRunner } from './hook-runner.ts'
 
 export interface AnswersParts {
@@ -147,11 +147,10 @@ export class EffectAnswers implements StateOwner {
     try {
       const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
       const result = hooks.transact(player, () => hooks.rules.answers?.[name]?.(hooks.room, given))
-      if (result instanceof AsyncCall) hooks.watch(result, `answers.${name}`, player)
-      if (!(result instanceof AsyncCall && result.hasFailed)) {
-        this.#backOff.forget(id)
-        return true
-      }
+      if (result instanceof Promise)
+        throw mustNotWait(`rules.answers.${name}`, 'Wait in an effect, whose answer then reaches a handler.')
+      this.#backOff.forget(id)
+      return true
     } catch (error) {
       const outcome = `It runs again later for the effect ${id}, whose answer is ${cutText(answer, MAX_LOGGED)}.`
       hooks.failed(`answers.${name}`, error, player, { outcome })

@@ -12,8 +12,6 @@ export interface FailureDetails {
   readonly culprit?: number | undefined
   /** A sentence that says what happens next, instead of the usual one. */
   readonly outcome?: string | undefined
-  /** True if the function is `async`, and what it changed before an `await` stays. */
-  readonly hasCommitted?: boolean
 }
 
 interface Kind {
@@ -54,7 +52,7 @@ export class FailedCalls {
   }
 
   add(name: string, error: unknown, player: string | undefined, details: FailureDetails = {}): void {
-    const { culprit, outcome, hasCommitted } = details
+    const { culprit, outcome } = details
     const { id, log, onThrow } = this.#options
     const call = { name, error, player, culprit }
     const kind = KINDS[kindOf(call)] ?? HOOK
@@ -70,12 +68,7 @@ export class FailedCalls {
     this.count++
     const note = this.#noteOfRepeats(call, kind.event === ANSWER_FAILED ? outcome : call.player)
     if (note !== undefined) {
-      const undone =
-        hasCommitted === true
-          ? 'was undone back to its last `await`'
-          : kind === VIEW
-            ? 'nothing was sent'
-            : 'was undone'
+      const undone = kind === VIEW ? 'nothing was sent' : 'was undone'
       const problem = `${kind === STEP ? "the game's " : 'rules.'}${name} threw an error, and ${undone}. ${outcome ?? kind.outcome}${note} Fix the function. The cause`
       log(failureLine(kind.event, problem, error, where))
     }

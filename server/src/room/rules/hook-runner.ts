@@ -1,34 +1,43 @@
 /**
- * Calls the game's server code, its rules. Each call is a transaction: if it throws, it has changed nothing, and the match
- * goes on. A function may be `async`, for example to wait for a database. The tick does not wait for it.
+ * Calls the game's server code, its rules. Each call is a synchronous transaction: if it throws, it has changed nothing,
+ * and the match goes on. A rule that returns a promise must not have written. It may resolve with a function, which is
+ * then a call of its own.
  */
-import { isAsyncFunction } from '@tickmesh/shared/internal'
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
-import { type CallContext, DepartedPlayerGuard, type Stay } from '../api/departed-player-guard.ts'
+import { DepartedPlayerGuard } from '../api/departed-player-guard.ts'
 import type { Match, Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { AsyncCall } from './async-call.ts'
-import { AsyncStretches } from './async-stretches.ts'
 import { BackOff } from './back-off.ts'
+import { endedFirst, returnedFunction, wroteAndWaits } from './call-errors.ts'
 import { FailedCalls, type FailureDetails } from './failed-calls.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
 import type { RulesDiagnostics } from './rules-diagnostics.ts'
 
 interface CallOptions {
-  /** Pass the game's function if it runs in most ticks. Its calls are then followed past an `await` only if it is `async`. */
-  readonly frequent?: object | undefined
-  /** Gets the function's result, as a part of its transaction. */
+  /** Gets the function's result, unless that is a promise, as a part of its transaction. */
   readonly finish?: (result: unknown) => void
-  /** Called when the function changes saved data or queues an effect, also after an `await`. */
+  /** Called when the function changes saved data or queues an effect. */
   readonly onLastingChange?: () => void
-  /** See `CallContext`. */
-  readonly holdsTicks?: boolean
+  /** Called at the commit, if the function has called `room.save()`. */
+  readonly onSave?: (saved: Promise<void>) => void
 }
 
-/** The frequent functions that have returned a promise. */
-const seenAsync = new WeakSet<object>()
+/** The rest of an `async` rule. It throws the promise's error, or calls its function, or returns its value. */
+export type Continuation = () => unknown
+
+export interface DeferredCall {
+  /** The rule's name, such as `onLeave`. */
+  readonly name: string
+  readonly player?: ServerPlayer | undefined
+  /** Runs the rest as a call. */
+  resume(rest: Continuation): void
+  /** If this returns false, the rest does not run. */
+  isWanted?(): boolean
+  /** For `onCreate` and `onRestore`: the ticks wait for them, so they cannot wait for a tick. */
+  readonly holdsTicks?: boolean
+}
 
 export class HookRunner {
   readonly rules: UntypedRules
@@ -40,181 +49,167 @@ export class HookRunner {
   isElsewhere = false
   /** True once this process has called `onCreate` or `onRestore` for the match. It then owes the last hooks. */
   hasBegun = false
-  /** Set while `onLeave`, `onDispose` or a function of `answers` runs, up to its first `await`. Their effects are named after it. */
+  /** Set while `onLeave`, `onDispose` or a function of `answers` runs. Their effects are named after it. */
   occasion: Occasion | undefined = undefined
-  /** The player of the call that is on the stack. */
+  /** The player and the options of the call that is on the stack. */
   player: ServerPlayer | undefined = undefined
+  running: CallOptions | undefined = undefined
   readonly calls = new PendingAsyncHooks()
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
   private readonly match: Match
-  private readonly stretches: AsyncStretches
+  private readonly handle: { wake(): void }
   private readonly backOff: BackOff<'onTick'>
-  private readonly ofOnTick: CallOptions
-  /** Those of the call that is on the stack. */
-  private running: CallOptions | undefined
+  /** Continues each `async` rule whose promise has settled, in that order. */
+  private readonly due: (() => void)[] = []
+  private hasEnded = false
+  /** In development: where the call on the stack has first written. */
+  private firstWrite: Error | undefined
   private readonly runOnTick = (): unknown => this.rules.onTick?.(this.room)
 
-  constructor(rules: UntypedRules, checks: RulesDiagnostics, options: RoomOptions, match: Match) {
+  constructor(
+    rules: UntypedRules,
+    checks: RulesDiagnostics,
+    options: RoomOptions,
+    match: Match,
+    handle: HookRunner['handle'],
+  ) {
     this.rules = rules
     this.checks = checks
     this.options = options
     this.lateCalls = new DepartedPlayerGuard(options)
     this.failures = new FailedCalls(options)
     this.match = match
-    this.stretches = new AsyncStretches(match, options.caller)
+    this.handle = handle
     this.backOff = new BackOff(match.game.tickRate)
-    match.transaction.listeners.onLastingChange = () => (this.running ?? options.caller?.context)?.onLastingChange?.()
-    this.ofOnTick = { frequent: rules.onTick }
+    const { listeners } = match.transaction
+    listeners.onLastingChange = () => this.running?.onLastingChange?.()
+    if (options.development) listeners.onFirstWrite = () => void (this.firstWrite = new Error('the first write'))
   }
 
   /**
    * Runs one call of the rules, about `player` if there is one. Returns its result, or undoes it and throws its error.
-   * For a function that returns a promise, the result is an `AsyncCall`.
+   * If the result is a `Promise`, the call has changed nothing. Pass it to `defer`.
    */
   transact(player: ServerPlayer | undefined, run: () => unknown, options?: CallOptions): unknown {
-    const { stretches, lateCalls } = this
     const { transaction } = this.match
-    const { caller } = this.options
-    const frequent = options?.frequent
-    const isFollowed = caller !== undefined && (!frequent || seenAsync.has(frequent) || isAsyncFunction(frequent))
-    const onLastingChange = options?.onLastingChange
-    const context = isFollowed
-      ? {
-          matchId: lateCalls.matchId,
-          stay: player?.stay,
-          onLastingChange,
-          holdsTicks: options?.holdsTicks,
-          isWaiting: false,
-        }
-      : undefined
     const { running, player: outerPlayer } = this
-    const outer = caller?.context
-    if (stretches.running === 0) stretches.close()
-    const { changes, hasUnsavedChange } = transaction
+    const { hasWritten } = transaction
     transaction.begin()
-    transaction.hasUnsavedChange = false
-    caller?.running(lateCalls.matchId)
-    this.setContext(context)
-    stretches.running++
+    transaction.hasWritten = false
+    this.options.crashes?.running(this.lateCalls.matchId)
     this.running = options
     this.player = player
     try {
-      const result = run()
-      if (isThenable(result)) {
-        if (frequent !== undefined) seenAsync.add(frequent)
-        return stretches.endFirst(result, context, transaction.changes !== changes, options?.finish)
-      }
-      options?.finish?.(result)
+      const result = this.checked(run(), options)
       transaction.commit()
+      transaction.hasWritten ||= hasWritten
       return result
     } catch (error) {
       transaction.rollBack()
+      transaction.hasWritten = hasWritten
       throw error
     } finally {
-      stretches.running--
       this.running = running
       this.player = outerPlayer
-      transaction.hasUnsavedChange = hasUnsavedChange
-      this.setContext(outer)
-      caller?.running()
+      this.options.crashes?.running()
     }
   }
 
-  /** The stay of the player whose call goes on after an `await` at this moment. */
-  get awaitingStay(): Stay | undefined {
-    const context = this.options.caller?.context
-    return context?.isWaiting === true && context.matchId === this.lateCalls.matchId ? context.stay : undefined
+  private checked(result: unknown, options: CallOptions | undefined): unknown {
+    // To ignore the function would lose its writes. But it may also be meant for later, like one that unsubscribes.
+    if (typeof result === 'function') throw returnedFunction()
+    if (!isThenable(result)) {
+      options?.finish?.(result)
+      return result
+    }
+    const promise = Promise.resolve(result)
+    // If the call is undone, nothing waits for its promise.
+    promise.catch(ignore)
+    if (this.match.transaction.hasWritten) throw wroteAndWaits(this.firstWrite)
+    return promise
   }
 
-  /** Call this before the room is changed by anything but its rules, as by a tick or its end. */
-  endStretches(): void {
-    if (this.stretches.running > 0) return
-    this.stretches.close()
-    // A call may have woken this room, and Node would take what follows for a part of it.
-    this.setContext(undefined)
+  /** Continues an `async` rule in the first tick after its promise has settled. Until then, it counts as running. */
+  defer(promise: Promise<unknown>, call: DeferredCall): void {
+    const isLastHook = this.hasEnded
+    const end = this.calls.begin(this.options.clock.nowMs())
+    void Promise.allSettled([promise]).then(([outcome]) => {
+      const resume = (): void => {
+        end()
+        if (!this.hasEnded && call.isWanted?.() !== false) call.resume(() => restOf(outcome))
+        else this.discard(outcome, call, isLastHook)
+      }
+      if (this.hasEnded || call.holdsTicks === true) return resume()
+      this.due.push(resume)
+      this.handle.wake()
+    })
   }
 
-  private setContext(context: CallContext | undefined): void {
-    const { caller } = this.options
-    if (caller !== undefined && caller.context !== context) caller.context = context
+  /** Call this in each tick, and before the room's last hooks. */
+  resumeDue(): void {
+    while (this.due.length > 0) this.due.shift()?.()
+  }
+
+  /** Continues no more `async` rules. No save or copy would get their writes, but their effects would leave. */
+  end(): void {
+    this.hasEnded = true
+    this.resumeDue()
+  }
+
+  private discard(outcome: PromiseSettledResult<unknown>, { name, player }: DeferredCall, isLastHook: boolean): void {
+    if (outcome.status === 'rejected') return this.failed(name, outcome.reason, player)
+    if (typeof outcome.value !== 'function' || !this.hasEnded) return
+    if (isLastHook) return this.failed(name, endedFirst(), player)
+    const message = `the room ended or moved while rules.${name} was waiting, so the function that it returned does not run. Use room.effect for what must not get lost.`
+    const { id: room, log } = this.options
+    log({ level: 'warn', event: 'hook-outlived-room', message, room, ...(player && { player: player.id }) })
   }
 
   onTick(): void {
-    const { rules, backOff } = this
-    const { tick } = this.match
-    this.calls.hasEnded = false
-    if (rules.onTick === undefined || backOff.waits('onTick', tick)) return
+    this.calls.awaitsTick = false
+    if (this.rules.onTick !== undefined && !this.backOff.waits('onTick', this.match.tick))
+      this.callOnTick(this.runOnTick)
+  }
+
+  private callOnTick(run: () => unknown): void {
     try {
-      const result = this.transact(undefined, this.runOnTick, this.ofOnTick)
-      if (result instanceof AsyncCall) this.followOnTick(result)
-      else backOff.forget('onTick')
+      const result = this.transact(undefined, run)
+      if (result instanceof Promise) this.deferOnTick(result)
+      else this.backOff.forget('onTick')
     } catch (error) {
-      backOff.threw('onTick', tick)
+      this.backOff.threw('onTick', this.match.tick)
       this.failed('onTick', error, undefined)
     }
   }
 
-  private followOnTick(call: AsyncCall): void {
-    const { backOff, match } = this
-    const done = this.ended(call, 'onTick')
-    const { hasFailed } = call
-    if (hasFailed) backOff.threw('onTick', match.tick)
-    void done.then(() => {
-      if (!call.hasFailed) backOff.forget('onTick')
-      else if (!hasFailed) backOff.threw('onTick', match.tick)
-    })
-    this.checks.repeated(this.rules, done, () => 'rules.onTick')
+  // A function of its own: with its closure, `callOnTick` would allocate memory in every tick.
+  private deferOnTick(promise: Promise<unknown>): void {
+    this.defer(promise, { name: 'onTick', resume: (rest) => this.callOnTick(rest) })
   }
 
   /** Calls a function such as `onLeave`, whose occasion does not return. If it throws, it is undone and reported. */
   call(name: string, player: ServerPlayer | undefined, run: (rules: UntypedRules, room: object) => unknown): void {
     try {
       const result = this.transact(player, () => run(this.rules, this.room))
-      if (isThenable(result)) this.watch(result, name, player)
+      if (result instanceof Promise)
+        this.defer(result, { name, player, resume: (rest) => this.call(name, player, rest) })
     } catch (error) {
       this.failed(name, error, player)
     }
-  }
-
-  /** Call this with what an `async` function of the rules returned. `name` is its name, such as `onLeave`. */
-  watch(result: PromiseLike<unknown>, name: string, player?: ServerPlayer): void {
-    void this.ended(result, name, player)
-  }
-
-  /** Like `watch`. Resolves when the function is over, even if it has failed. */
-  ended(
-    result: PromiseLike<unknown>,
-    name: string,
-    player?: ServerPlayer,
-    detailsOf?: () => FailureDetails,
-  ): Promise<void> {
-    if (player !== undefined) player.stay.runningHooks++
-    const done = (): void => {
-      if (player !== undefined) player.stay.runningHooks--
-      if (this.isElsewhere) this.tooLate(name, player)
-    }
-    return this.count(result).then(done, (error: unknown) => {
-      done()
-      const hasCommitted = result instanceof AsyncCall && result.hasCommitted
-      this.failed(name, error, player, { ...detailsOf?.(), hasCommitted })
-    })
-  }
-
-  /** Counts a function as running until its promise is settled, which this returns. */
-  count(result: PromiseLike<unknown>): Promise<unknown> {
-    return this.calls.add(result, this.options.clock.nowMs())
   }
 
   /** Reports a call that was undone. Within a tick, its crash file takes the inputs as they are now. */
   failed(name: string, error: unknown, player: ServerPlayer | undefined, details?: FailureDetails): void {
     this.failures.add(name, error, player?.id, details)
   }
-
-  private tooLate(name: string, player: ServerPlayer | undefined): void {
-    const message = `the room was replaced while rules.${name} was waiting, because of an error, a stop or a migration. What the function did to the room after that is lost. Use room.effect for what must not get lost.`
-    const { id: room, log } = this.options
-    log({ level: 'warn', event: 'hook-outlived-room', message, room, ...(player && { player: player.id }) })
-  }
 }
+
+function restOf(outcome: PromiseSettledResult<unknown>): unknown {
+  if (outcome.status === 'rejected') throw outcome.reason
+  const { value } = outcome
+  return typeof value === 'function' ? value() : value
+}
+
+function ignore(): void {}

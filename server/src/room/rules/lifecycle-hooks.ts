@@ -1,5 +1,5 @@
-/** The hooks about a room's stay in this process. They may run outside a tick, and are about no player. */
-import type { HookRunner } from './hook-runner.ts'
+/** The hooks about a room's time in this process. They may run outside a tick, and are about no player. */
+import type { Continuation, HookRunner } from './hook-runner.ts'
 
 export class LifecycleHooks {
   readonly #hooks: HookRunner
@@ -10,13 +10,13 @@ export class LifecycleHooks {
     this.#hooks = hooks
   }
 
-  /** Returns what the hook returns, and throws what it throws. */
-  onCreate(): unknown {
+  /** Throws what the hook throws. If it is `async`, returns a promise that settles when all of it has run. */
+  onCreate(): Promise<void> | undefined {
     return this.#load('onCreate')
   }
 
   /** Like `onCreate`. */
-  onRestore(): unknown {
+  onRestore(): Promise<void> | undefined {
     return this.#load('onRestore')
   }
 
@@ -31,10 +31,19 @@ export class LifecycleHooks {
     this.#hooks.call('onUnload', undefined, (rules, room) => rules.onUnload?.(room))
   }
 
-  #load(name: 'onCreate' | 'onRestore'): unknown {
+  #load(name: 'onCreate' | 'onRestore'): Promise<void> | undefined {
     const hooks = this.#hooks
     this.#isLoaded = true
     hooks.hasBegun = true
-    return hooks.transact(undefined, () => hooks.rules[name]?.(hooks.room), { holdsTicks: true })
+    return this.#call(name, () => hooks.rules[name]?.(hooks.room))
+  }
+
+  #call(name: string, run: () => unknown): Promise<void> | undefined {
+    const result = this.#hooks.transact(undefined, run)
+    if (!(result instanceof Promise)) return undefined
+    return new Promise((resolve) => {
+      const resume = async (rest: Continuation) => this.#call(name, rest)
+      this.#hooks.defer(result, { name, holdsTicks: true, resume: (rest) => resolve(resume(rest)) })
+    })
   }
 }

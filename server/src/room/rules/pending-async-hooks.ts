@@ -9,8 +9,8 @@ export const MAX_CALL_MS = 5_000
 const MAX_GAP_MS = 500
 
 export class PendingAsyncHooks {
-  /** True if a function has ended since the last tick. What it has changed reaches other shards with the next one. */
-  hasEnded = false
+  /** True if `room.call` has run since the last tick. What it has changed reaches other shards with the next one. */
+  awaitsTick = false
   readonly #calls = new Set<{ readonly sinceMs: number }>()
   #wait: { readonly sinceMs: number; untilMs: number } | undefined
 
@@ -33,20 +33,17 @@ export class PendingAsyncHooks {
     this.#wait = { sinceMs: nowMs, untilMs: nowMs + MAX_GAP_MS }
   }
 
-  /** Counts a function as running until its promise is settled, which this returns. */
-  add(result: PromiseLike<unknown>, nowMs: number): Promise<unknown> {
+  /** Counts a function as running until the result is called. */
+  begin(nowMs: number): () => void {
     const call = { sinceMs: nowMs }
     this.#calls.add(call)
-    return Promise.resolve(result).finally(() => {
-      this.#calls.delete(call)
-      this.hasEnded = true
-    })
+    return () => void this.#calls.delete(call)
   }
 
   /** Returns whether a migration has to wait. Call this again until it need not. `maxMs` is the most time that it can spare. */
   delayMigration(nowMs: number, maxMs = Number.POSITIVE_INFINITY): boolean {
     const young = [...this.#calls].filter(({ sinceMs }) => nowMs - sinceMs < MAX_CALL_MS)
-    if (young.length === 0 && !this.hasEnded) return false
+    if (young.length === 0 && !this.awaitsTick) return false
     this.#wait ??= { sinceMs: nowMs, untilMs: nowMs + MAX_GAP_MS }
     const wait = this.#wait
     if (young.some(({ sinceMs }) => sinceMs <= wait.sinceMs)) wait.untilMs = nowMs + MAX_GAP_MS

@@ -1,26 +1,18 @@
-/**
- * Finds mistakes in a game's server code, and logs each of them once in a room: limits that it reaches, and in
- * development also functions that are called while their last call still waits.
- */
+/** Finds mistakes in a game's server code, such as limits that it reaches, and logs each of them once in a room. */
 import { type CompiledGame, FULL_TEXTS } from '@tickmesh/shared/internal'
 import type { AttributeSet } from '../match/attribute-set.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { AsyncHookOverlapDetector } from './async-hook-overlap-detector.ts'
 
 export class RulesDiagnostics {
   private readonly options: RoomOptions
-  private readonly overlaps: AsyncHookOverlapDetector | undefined
   /** What was logged: the names of places. */
   private readonly logged = new Set<string>()
 
   constructor(game: CompiledGame, options: RoomOptions) {
-    const { id, log, development } = options
     this.options = options
-    if (!development) return
-    this.overlaps = new AsyncHookOverlapDetector(id, log)
-    if (FULL_TEXTS)
+    if (FULL_TEXTS && options.development)
       for (const { code, where, problem, remedy } of game.advice ?? []) {
         const message = `${problem} ${remedy}`
         if (code === 'SNAPSHOT_RATE') this.warn(where, 'game-advice', message)
@@ -34,11 +26,6 @@ export class RulesDiagnostics {
       const player = players[i]
       if (player?.attributes.isNearlyFull === true) this.warnOfSize(player.attributes)
     }
-  }
-
-  /** Call this when a function that is called again and again has returned a promise. `of` is the function or its timer. */
-  repeated(of: object, done: Promise<unknown>, name: () => string): void {
-    this.overlaps?.add(of, done, name)
   }
 
   private warnOfWrite(world: Match['sim']['world']): void {

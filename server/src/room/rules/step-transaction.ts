@@ -123,7 +123,7 @@ export class StepTransaction {
     const { hooks, players } = this.#parts
     for (const { culprit, presser, name, error } of this.#throws.values()) {
       const player = players.find(({ seat, seated }) => seated && seat === (presser || culprit.seat))
-      if (name !== undefined) hooks.failed(name, error, player, culprit.entity > 0 ? { culprit: culprit.entity } : {})
+      hooks.failed(name, error, player, culprit.entity > 0 ? { culprit: culprit.entity } : {})
     }
   }
 

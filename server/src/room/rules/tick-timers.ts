@@ -12,7 +12,6 @@ import type { RoomOptions } from '../match/room-options.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
 import { ANY_DATA, COUNT, NAME } from '../state/state-change-validators.ts'
-import { AsyncCall } from './async-call.ts'
 import { BackOff } from './back-off.ts'
 import type { HookRunner } from './hook-runner.ts'
 
@@ -30,7 +29,6 @@ export interface NamedTimer {
 interface LiveTimer extends NamedTimer {
   dueTick: number
   readonly run: () => unknown
-  readonly callOptions: { readonly frequent: object | undefined }
 }
 
 /** A deadline of Tickmesh's own code. It is in no copy of the room, so its owner must set it again there. */
@@ -46,7 +44,6 @@ export interface TimersOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | '
 
 /** Standbys keep the timers, too. */
 const MAX_TIMERS = 10_000
-const NOT_REPEATED = 'What it did before an `await` stays, so this run is not repeated.'
 
 export const TIMERS = table<NamedTimer>({
   kind: 'timer',
@@ -63,14 +60,12 @@ export class TickTimers implements StateOwner {
   readonly state = TIMERS
   /** Sorted by when they are due. The next timer is at the end. */
   private readonly waiting: LiveTimer[] = []
-  /** One-off timers whose `async` function waits, and has changed nothing yet. They stay in the copies. */
-  private readonly awaited = new Map<LiveTimer, AsyncCall>()
+  /** One-off timers whose `async` function waits. They have changed nothing yet, so they stay in the copies. */
+  private readonly awaited = new Set<LiveTimer>()
   /** The timers in `waiting` and `awaited`. */
   private readonly byId = new Map<number, LiveTimer>()
   /** What the copies have. A call's changes get here when it commits, so an undo cannot reorder the copies. */
   private readonly rows = new ReplicatedTable<NamedTimer, LiveTimer>(TIMERS)
-  /** The `async` functions that have ended since the last tick. They wait for the next, when no transaction is open. */
-  private readonly ended: { readonly timer: LiveTimer; readonly call: AsyncCall }[] = []
   private readonly alarms = new Set<Alarm>()
   private readonly backOff: BackOff<LiveTimer>
   private readonly match: Match
@@ -142,16 +137,14 @@ export class TickTimers implements StateOwner {
     if (this.phase === 'kept') return false
     const isMeant = (timer: LiveTimer) => timer.name === name && (data === undefined || equalPlain(timer.data, data))
     const meant = [...this.byId.values()].filter(isMeant)
-    const wasWaiting = meant.some((timer) => !this.awaited.has(timer))
     for (const timer of meant) this.cancel(timer)
-    return wasWaiting
+    return meant.length > 0
   }
 
   /** Copies keep the timers in the order of their notes, which must be that in which they run. */
   note(notes: StateNote[], which: 'all' | 'changes'): void {
-    this.dropCommitted()
     if (which === 'changes') return this.rows.note(notes, which)
-    for (const timer of [...this.awaited.keys(), ...this.waiting.toReversed()]) notes.push(TIMERS.noteOf(timer))
+    for (const timer of [...this.awaited, ...this.waiting.toReversed()]) notes.push(TIMERS.noteOf(timer))
   }
 
   /** Overdue timers run in the next tick. */
@@ -162,14 +155,12 @@ export class TickTimers implements StateOwner {
 
   run(tick: number): void {
     if (this.alarms.size > 0 && this.phase === 'running') this.runAlarms(tick)
-    if (this.ended.length > 0) for (const { timer, call } of this.ended.splice(0)) this.settle(timer, call, tick - 1)
     while (this.phase === 'running') {
       const next = this.waiting.at(-1)
       if (next === undefined || next.dueTick > tick) return
       this.waiting.pop()
       if (next.everyTicks > 0) this.requeue(next, tick + next.everyTicks)
-      else this.forget(next)
-      this.perform(next)
+      this.perform(next, next.run)
     }
   }
 
@@ -177,47 +168,34 @@ export class TickTimers implements StateOwner {
     for (const alarm of this.alarms) if (alarm.dueTick <= tick && this.alarms.delete(alarm)) alarm.run()
   }
 
-  private perform(timer: LiveTimer): void {
+  private perform(timer: LiveTimer, run: () => unknown): void {
+    const isOneOff = timer.everyTicks === 0
+    if (isOneOff) this.forget(timer)
     try {
-      const result = this.hooks.transact(undefined, timer.run, timer.callOptions)
-      if (result instanceof AsyncCall) this.follow(timer, result)
+      const result = this.hooks.transact(undefined, run)
+      if (result instanceof Promise) this.defer(timer, result)
       else this.backOff.forget(timer)
     } catch (error) {
       this.hooks.failed(`timers.${timer.name}`, error, undefined, { culprit: timer.id })
-      if (timer.everyTicks === 0) this.keep(timer)
+      if (isOneOff) this.keep(timer)
       this.retry(timer, this.match.tick)
     }
   }
 
-  /** An `async` function can run again as long as none of its changes is committed. */
-  private follow(timer: LiveTimer, call: AsyncCall): void {
-    const name = `timers.${timer.name}`
-    const detailsOf = () => ({ culprit: timer.id, outcome: call.hasCommitted ? NOT_REPEATED : undefined })
-    const done = this.hooks.ended(call, name, undefined, detailsOf)
-    if (timer.everyTicks > 0) this.hooks.checks.repeated(timer, done, () => `rules.${name}`)
-    else if (!call.hasCommitted) {
+  /** The timer lives on while its function waits. So a crash runs it again, and a cancel drops the rest. */
+  private defer(timer: LiveTimer, promise: Promise<unknown>): void {
+    if (timer.everyTicks === 0) {
       this.keep(timer)
-      this.awaited.set(timer, call)
+      this.awaited.add(timer)
     }
-    void done.then(() => {
-      if (this.phase !== 'running') return
-      this.room.wake()
-      this.ended.push({ timer, call })
+    this.hooks.defer(promise, {
+      name: `timers.${timer.name}`,
+      isWanted: () => this.byId.get(timer.id) === timer,
+      resume: (rest) => {
+        this.awaited.delete(timer)
+        this.perform(timer, rest)
+      },
     })
-  }
-
-  private settle(timer: LiveTimer, call: AsyncCall, lastTick: number): void {
-    const wasAwaited = this.awaited.delete(timer)
-    const isCancelled = this.byId.get(timer.id) !== timer
-    if (call.hasFailed && !call.hasCommitted && !isCancelled) return this.retry(timer, lastTick)
-    this.backOff.forget(timer)
-    if (wasAwaited) this.forget(timer)
-  }
-
-  /** No copy may have both a timer and what it has changed. */
-  private dropCommitted(): void {
-    if (this.awaited.size === 0) return
-    for (const [timer, call] of this.awaited) if (call.hasCommitted && this.awaited.delete(timer)) this.forget(timer)
   }
 
   private retry(timer: LiveTimer, failedTick: number): void {
@@ -260,7 +238,7 @@ export class TickTimers implements StateOwner {
     const { hooks } = this
     // Each run gets its own copy of the data, which it may change.
     const run = () => hooks.rules.timers?.[name]?.(hooks.room, copyPlain(data ?? null))
-    const timer = { id, dueTick, everyTicks, name, data, run, callOptions: { frequent: hooks.rules.timers?.[name] } }
+    const timer = { id, dueTick, everyTicks, name, data, run }
     this.insert(timer)
     this.byId.set(id, timer)
     return timer
@@ -269,19 +247,14 @@ export class TickTimers implements StateOwner {
   private cancel(timer: LiveTimer): void {
     const { transaction } = this.match
     if (this.byId.get(timer.id) !== timer || this.phase === 'ended') return
-    if (this.phase === 'kept') {
-      transaction.enter()
-      return transaction.onCommit(() => this.cancelInNextRoom(timer))
-    }
+    if (this.phase === 'kept') return this.cancelInNextRoom(timer)
     // Standbys learn of it with a tick.
     this.room.wake()
     transaction.enter()
-    // Entering may have undone the call that started the timer.
-    if (!this.byId.delete(timer.id)) return
+    this.byId.delete(timer.id)
     const at = this.waiting.indexOf(timer)
-    const call = this.awaited.get(timer)
+    const wasAwaited = this.awaited.delete(timer)
     if (at >= 0) this.waiting.splice(at, 1)
-    this.awaited.delete(timer)
     transaction.onCommit(() => {
       this.rows.delete(timer.id)
       this.backOff.forget(timer)
@@ -289,7 +262,7 @@ export class TickTimers implements StateOwner {
     transaction.onUndo(() => {
       this.byId.set(timer.id, timer)
       if (at >= 0) this.waiting.splice(at, 0, timer)
-      if (call !== undefined) this.awaited.set(timer, call)
+      if (wasAwaited) this.awaited.add(timer)
     })
   }
 

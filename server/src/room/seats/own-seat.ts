@@ -24,7 +24,7 @@ export function findPaidSeat(seats: Seats, ticketId: string, identity: unknown):
     if (accountOf(who.identity) !== accountOf(identity)) return false
     // This also reads the inputs that have arrived.
     if (!seats.mayResume(player) || hasEntered(player)) return false
-    return !connection.isOpen || seats.pendingJoins.isLossPostponed(player)
+    return !connection.isOpen
   })
 }
 

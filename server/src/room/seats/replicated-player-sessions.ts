@@ -66,8 +66,8 @@ export class ReplicatedPlayerSessions implements StateOwner {
       for (const { player, said } of noted.filter((one) => one !== undefined)) {
         // -1, because the secrets of a player from another shard have not changed here, but belong into the copy.
         const known = { ...this.#introduce(notes, player), secretChanges: -1 }
-        // The keyframe's world lacks the changes of a function that has ended since the tick, so its answer waits, too.
-        const lastSaid = this.#parts.hooks.calls.hasEnded ? said : undefined
+        // The keyframe's world lacks the changes of a `room.call` since the tick, so its messages wait, too.
+        const lastSaid = this.#parts.hooks.calls.awaitsTick ? said : undefined
         this.#noteChanges(notes, { ...known, said: oldestNoted(player.connection.messages) }, lastSaid)
       }
       return

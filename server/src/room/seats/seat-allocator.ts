@@ -3,7 +3,6 @@
  * `async` functions of the rules still run are given away last, because these functions may change what belongs to the seat.
  */
 import { NetError } from '@tickmesh/shared'
-import { type DepartedPlayerGuard, LateCallError, type Stay } from '../api/departed-player-guard.ts'
 import { isLocked, type SeatedMatch } from '../api/room-listing.ts'
 import { personOf } from '../players/joiner.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -13,24 +12,15 @@ import { isRejoinId, REJOIN_MS, ReturningPlayers, rejoinIdOf } from './returning
 export class SeatAllocator {
   readonly reservations = new Map<number, Reservation>()
   readonly returning: ReturningPlayers
-  /** The last players who left while `async` functions ran for them, by seat. */
-  private readonly lastStays = new Map<number, Stay>()
   private readonly room: SeatedMatch
   private readonly players: readonly ServerPlayer[]
   private readonly clock: { nowMs(): number }
-  private readonly departedPlayerGuard: DepartedPlayerGuard
 
-  constructor(
-    room: SeatedMatch,
-    players: readonly ServerPlayer[],
-    clock: { nowMs(): number },
-    departedPlayerGuard: DepartedPlayerGuard,
-  ) {
+  constructor(room: SeatedMatch, players: readonly ServerPlayer[], clock: { nowMs(): number }) {
     this.room = room
     this.players = players
     this.clock = clock
     this.returning = new ReturningPlayers(players, clock)
-    this.departedPlayerGuard = departedPlayerGuard
   }
 
   /** The player of this person, unless it leaves in the next tick. */
@@ -155,13 +145,8 @@ export class SeatAllocator {
     // After the rules have lowered the number of seats, players may still have seats above it.
     if (this.countInUse(() => true) >= seats) return 0
     if (wanted >= 1 && wanted <= seats && this.isFree(wanted)) return wanted
-    let lateSeat = 0
-    for (let seat = 1; seat <= seats; seat++) {
-      if (!this.isFree(seat)) continue
-      if (!isLate(this.lastStays.get(seat))) return seat
-      if (lateSeat === 0) lateSeat = seat
-    }
-    return lateSeat
+    for (let seat = 1; seat <= seats; seat++) if (this.isFree(seat)) return seat
+    return 0
   }
 
   private isFree(seat: number): boolean {
@@ -170,24 +155,6 @@ export class SeatAllocator {
 
   private isUnused(seat: number): boolean {
     return !this.players.some((player) => player.seat === seat && player.leaveReason === undefined)
-  }
-
-  leftBy(player: ServerPlayer): void {
-    const { stay } = player
-    this.returning.leftBy(player)
-    if (stay.runningHooks > 0) this.lastStays.set(stay.seat, stay)
-  }
-
-  /**
-   * Refuses to spawn an entity for a player who has left, if an `async` function of the rules that still runs for it
-   * asks for this. Where the server cannot know who asks, as in browsers, such functions are suspected if the seat is
-   * empty. Call this between two ticks: only then can such a function be at work.
-   */
-  refuseLateOwner(seat: number): void {
-    const asking = this.departedPlayerGuard.callingStay
-    const present = this.players.find((player) => player.seat === seat)
-    const suspected = asking ?? present?.stay ?? this.lastStays.get(seat)
-    if (suspected?.seat === seat && isLate(suspected)) throw new LateCallError('room.spawn')
   }
 
   private forgetExpired(): void {
@@ -206,8 +173,4 @@ export function noSeat(room: string, match: SeatedMatch): NetError {
 
 function isPerson({ who }: ServerPlayer): boolean {
   return who.isBot !== true
-}
-
-function isLate(stay: Stay | undefined): boolean {
-  return stay !== undefined && stay.state === 'gone' && stay.runningHooks > 0
 }

@@ -25,7 +25,6 @@ import { ServerPlayer } from '../players/player.ts'
 import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { ReplicatedSession } from '../players/session-state.ts'
-import { AsyncCall } from '../rules/async-call.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
 import { changeGrace } from './change-grace.ts'
 import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
@@ -97,12 +96,11 @@ export class Seats {
     this.parts = parts
     this.options = options
     this.pendingJoins = new PendingJoins(hooks, {
-      accept: (player) => this.accept(player),
-      refuse: (player, error, owesLeave) => this.refuse(player, error, owesLeave),
-      leave: (player, reason) => this.leave(player, reason),
+      resume: (player, rest) => this.runJoin(player, rest),
+      refuse: (player, error) => this.refuse(player, error),
     })
     this.disconnected = new DisconnectedPlayers(hooks, options.clock)
-    this.free = new SeatAllocator(match, players, options.clock, hooks.lateCalls)
+    this.free = new SeatAllocator(match, players, options.clock)
   }
 
   /** Gives a newcomer a seat. `onJoin` runs in the next tick. Returns undefined if the room is full or locked. */
@@ -157,7 +155,6 @@ export class Seats {
    */
   leave(player: ServerPlayer, reason: CloseReason, isByServer = false): void {
     const { connection, who } = player
-    if (this.awaitsRetry(player, reason) && this.pendingJoins.postponeLoss(player, reason)) return
     const why = connection.endReason ?? reason
     player.stay.wakeRoom?.()
     player.snapshots.idle.tick = -1
@@ -174,12 +171,6 @@ export class Seats {
     const keptMs = Math.min(graceMs, maxKeptMsOf(player, isByServer, this.options.graceMs))
     connection.endReason = undefined
     this.disconnected.begin(player, why, keptMs, this.parts.match.tick + 1)
-  }
-
-  /** Whether a join that is paid for has lost its connection by accident, and its client's retry can find it. */
-  private awaitsRetry({ id, connection, who, leaveReason }: ServerPlayer, { code }: CloseReason): boolean {
-    if (connection.isEnding || leaveReason !== undefined || this.parts.match.isOver) return false
-    return connection.isJoinPaid && canRetry(who) && this.parts.graces.of(id) > 0 && RECONNECTABLE_CODES.has(code)
   }
 
   private leaveNextTick(player: ServerPlayer, reason: CloseReason): void {
@@ -308,7 +299,7 @@ export class Seats {
   /** Removes the players who leave, and then lets new ones in. So `onLeave` runs before `onJoin` in a tick. */
   enterAndLeave(): void {
     while (this.isDue(this.leaving)) this.remove(this.leaving.shift())
-    if (this.pendingJoins.size > 0) this.pendingJoins.settle(this.ranMs)
+    if (this.pendingJoins.size > 0) this.pendingJoins.refuseLate(this.ranMs)
     for (let at = 0; this.isDue(this.joining, at);) {
       // A player who has to wait, as for its saved character, does not hold up those behind it.
       if (this.isLoading(this.joining[at])) at++
@@ -337,37 +328,33 @@ export class Seats {
     continuePresses(match.sim, player)
     this.parts.teams.enter(player)
     this.parts.features.emit('beforeJoin', player)
-    this.showToRules(player)
-    const { rules, room } = hooks
-    const onLastingChange = () => chargeJoin(player, match.transaction)
-    let result: unknown
-    try {
-      result = hooks.transact(player, () => rules.onJoin?.(room, player.forRules), { onLastingChange })
-    } catch (error) {
-      hooks.failed('onJoin', error, player)
-      this.undoEntry(player)
-      return this.refuse(player, error, false)
-    }
-    if (!(result instanceof AsyncCall)) return this.welcome(player)
-    this.hideFromRules(player)
-    this.pendingJoins.add(player, result, this.ranMs)
-    if (!result.hasFailed) return this.free.followLock([player])
-    // The next tick refuses the player, because only then is the error known.
-    player.stay.state = 'gone'
-    this.undoEntry(player)
+    this.runJoin(player, () => hooks.rules.onJoin?.(hooks.room, player.forRules))
   }
 
-  private accept(player: ServerPlayer): void {
+  /** Runs `onJoin`, or the rest of an `async` one. */
+  private runJoin(player: ServerPlayer, run: () => unknown): void {
+    const { match, hooks } = this.parts
     this.showToRules(player)
+    let result: unknown
+    try {
+      result = hooks.transact(player, run, { onLastingChange: () => chargeJoin(player, match.transaction) })
+    } catch (error) {
+      return this.refuse(player, error)
+    }
+    if (result instanceof Promise) {
+      this.hideFromRules(player)
+      this.pendingJoins.add(player, result, this.ranMs)
+      return this.free.followLock([player])
+    }
+    this.pendingJoins.remove(player)
     this.welcome(player)
   }
 
-  /** `owesLeave`: its `onJoin` has changed something. */
-  private refuse(player: ServerPlayer, error: unknown, owesLeave: boolean): void {
+  private refuse(player: ServerPlayer, error: unknown): void {
     const reason = turnedAway(error)
-    player.seated = false
-    if (owesLeave) this.callOnLeave(player, reason)
-    this.emptySeat(player)
+    this.parts.hooks.failed('onJoin', error, player)
+    this.pendingJoins.remove(player)
+    this.undoEntry(player)
     player.stay.state = 'gone'
     if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
     if (reason.code === 'TIMED_OUT') this.options.onJoinFailed?.(player.who.identity)
@@ -415,13 +402,14 @@ export class Seats {
     player.seated = false
     if (owesLeave) this.callOnLeave(player, reason)
     player.stay.state = 'gone'
-    this.free.leftBy(player)
+    this.free.returning.leftBy(player)
     addPlayer(this.past, player)
     this.players.splice(this.players.indexOf(player), 1)
     this.disconnected.forget(player)
     this.parts.graces.set(player.id, undefined)
     who.pass?.gone(player.hasSat)
-    if (seated || wasJoining) this.emptySeat(player)
+    if (owesLeave) this.emptySeat(player)
+    else if (wasJoining) this.undoEntry(player)
     this.parts.features.emit('left', player)
   }
 
@@ -437,7 +425,7 @@ export class Seats {
     hooks.occasion = undefined
   }
 
-  /** For a player whose `onJoin` was undone at once. The entities of its seat are older than the player, and stay. */
+  /** For a player whose `onJoin` has changed nothing. The entities of its seat are older than the player, and stay. */
   private undoEntry(player: ServerPlayer): void {
     this.hideFromRules(player)
     setPresent(this.parts.match.sim, player.seat, false)

@@ -1,4 +1,4 @@
-/** What the copies of a room know of the players whose unfinished `async` `onJoin` has committed a change. */
+/** Never written. Stored matches of 0.9.0 and earlier list here the players whose unfinished `onJoin` has written. */
 import { is, isRecord } from '@tickmesh/shared/internal'
 import { type IdentityNote, isWho } from '../players/session-state.ts'
 import { table } from '../state/replicated-table.ts'

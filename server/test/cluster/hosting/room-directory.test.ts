@@ -323,17 +323,17 @@ it('lists its rooms with the attributes that the game sets, once for each change
     { ...entry, players: 1 },
   ])
   for (let n = 0; n < 3; n++) await come(near, { room: 'den' })
-  near.server.host.rooms.get('den')?.list({ attributes: { map: 'hills' } })
+  room.call(() => near.server.host.rooms.get('den')?.list({ attributes: { map: 'hills' } }))
   await pass(near.server, 100)
   near.kept.list()
   expect(near.listed.at(-1)).toMatchObject({ state: 'full', players: 4, attributes: { mode: 'duel', map: 'hills' } })
-  near.server.host.rooms.get('den')?.list({ state: 'closed' })
+  room.call(() => near.server.host.rooms.get('den')?.list({ state: 'closed' }))
   await pass(near.server, 100)
   near.kept.list()
   expect(near.listed.at(-1)?.state).toBe('closed')
-  expect(() => near.server.host.rooms.get('den')?.list({ attributes: { big: 'x'.repeat(2_000) } })).toThrow(
-    'BAD_ARGUMENT',
-  )
+  expect(() =>
+    room.call(() => near.server.host.rooms.get('den')?.list({ attributes: { big: 'x'.repeat(2_000) } })),
+  ).toThrow('BAD_ARGUMENT')
   near.kept.callbacks.close('den', 'removed')
   expect(near.listed.at(-1)).toMatchObject({ id: 'den', state: 'removed' })
 })
@@ -413,8 +413,8 @@ it('lets players into a new room after 5 s while the last one of that name still
   const saved: unknown[] = []
   const near = shard({}, { effects: { save: () => new Promise<void>((resolve) => saved.push(resolve)) } })
   const first = await come(near, { room: 'den' })
-  near.server.host.rooms.get('den')?.effect('save', 1, { key: 'ann' })
-  near.server.host.rooms.get('den')?.close()
+  room.call(() => near.server.host.rooms.get('den')?.effect('save', 1, { key: 'ann' }))
+  room.call(() => near.server.host.rooms.get('den')?.close())
   await pass(near.server, 100)
   near.answers.clear()
   expect([first.closed?.code, near.ended, saved.length]).toEqual(['ROOM_CLOSED', [], 1])

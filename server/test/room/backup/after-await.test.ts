@@ -18,19 +18,21 @@ it('everything that rules can do works after an await, and standbys and recordin
         async say(of: Room<Walkers>, player: Player<Walkers>, { text }) {
           const mine = of.world.walker.ownedBy(player.seat)?.id ?? 0
           await Promise.resolve()
-          if (text === 'kick') return of.kick(player, 'Out.')
-          if (text === 'close') return of.close('Over.')
-          const fresh = of.spawn('walker', { owner: player.seat, x: 3 })
-          fresh.shots = 4
+          if (text === 'kick') return room().call(() => of.kick(player, 'Out.'))
+          if (text === 'close') return room().call(() => of.close('Over.'))
+          const fresh = room().call(() => of.spawn('walker', { owner: player.seat, x: 3 }))
+          room().call(() => (fresh.shots = 4))
           const old = of.find(mine)
-          if (old !== undefined) of.despawn(old)
-          of.emit('shot', { by: fresh.id })
-          player.setAttributes({ points: 9 })
-          of.setAttributes({ round: 2 })
-          of.send(player, 'said', { text: 'done', seat: 0 })
-          of.broadcast('said', { text: 'all', seat: 0 })
-          of.schedule('ring', 40)
-          of.effect('save', of.random() < 2)
+          room().call(() => {
+            if (old !== undefined) of.despawn(old)
+            of.emit('shot', { by: fresh.id })
+            player.setAttributes({ points: 9 })
+            of.setAttributes({ round: 2 })
+            of.send(player, 'said', { text: 'done', seat: 0 })
+            of.broadcast('said', { text: 'all', seat: 0 })
+            of.schedule('ring', 40)
+            of.effect('save', of.random() < 2)
+          })
         },
       },
       timers: { ring: () => void ran.push('timer') },
@@ -83,24 +85,32 @@ it('everything that rules do after the room has ended does no harm', async () =>
     timers: { ring: () => void done.push('timer') },
     async onLeave(of, player) {
       await Promise.resolve()
-      const walker = of.spawn('walker', { owner: player.seat })
-      of.despawn(walker)
-      of.emit('shot', { by: 1 })
+      const walker = room().call(() => of.spawn('walker', { owner: player.seat }))
+      room().call(() => {
+        of.despawn(walker)
+        of.emit('shot', { by: 1 })
+      })
       player.setAttributes({ points: 9 })
-      of.setAttributes({ round: 2 })
-      of.send(player, 'said', { text: 'late', seat: 0 })
-      of.broadcast('said', { text: 'late', seat: 0 })
-      of.warn(player, 'late')
-      of.kick(player, 'late')
-      of.schedule('ring', 0).cancel()
-      of.scheduleEvery('ring', 0)
-      of.list({ state: 'closed' })
-      of.close()
+      room().call(() => {
+        of.setAttributes({ round: 2 })
+        of.send(player, 'said', { text: 'late', seat: 0 })
+        of.broadcast('said', { text: 'late', seat: 0 })
+        of.warn(player, 'late')
+        of.kick(player, 'late')
+      })
+      room()
+        .call(() => of.schedule('ring', 0))
+        .cancel()
+      room().call(() => {
+        of.scheduleEvery('ring', 0)
+        of.list({ state: 'closed' })
+        of.close()
+      })
       done.push('all')
     },
   })
   const one = server.join()
-  room().close()
+  room().call(() => room().close())
   server.run(50)
   await settled()
   server.run(1_000)
@@ -112,11 +122,13 @@ it('with interest, frames that have waited for the standbys lack what rules have
   const { server, room, hold } = protectedRoom({ interest: { visible: () => true } })
   const client = server.join()
   hold()
-  for (let n = 0; n < 3; n++) {
-    server.play([client], 1)
-    room().spawn('walker', { owner: 1 })
-    hold()
-  }
+  room().call(() => {
+    for (let n = 0; n < 3; n++) {
+      server.play([client], 1)
+      room().spawn('walker', { owner: 1 })
+      hold()
+    }
+  })
   server.play([client], 6)
   expect(new Set(client.statuses)).toEqual(new Set(['ok']))
   expect(client.frames.find(client.newest)?.[HEADER_COUNTS]).toBe(4)

@@ -8,7 +8,7 @@ describe('a room with standbys', () => {
     const { server, room, texts, tick } = protectedRoom()
     const client = server.join()
     server.play([client], 30)
-    room().broadcast('said', { text: 'a', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'a', seat: 0 }))
     server.run(1)
     // A throw could still undo the tick.
     expect(texts(client)).toEqual([])
@@ -25,11 +25,15 @@ describe('a room with standbys', () => {
     const from = client.messages.length
     tick()
     const first = core.match.tick
-    room().broadcast('said', { text: 'a', seat: 0 })
-    room().setAttributes({ round: 1 })
+    room().call(() => {
+      room().broadcast('said', { text: 'a', seat: 0 })
+      room().setAttributes({ round: 1 })
+    })
     tick()
-    room().broadcast('said', { text: 'b', seat: 0 })
-    room().setAttributes({ round: 2 })
+    room().call(() => {
+      room().broadcast('said', { text: 'b', seat: 0 })
+      room().setAttributes({ round: 2 })
+    })
     tick(30)
     expect(client.messages.slice(from)).toEqual([])
     hold(first)
@@ -94,7 +98,9 @@ describe('a room with standbys', () => {
     tick()
     const [player] = core.seats.players
     if (player === undefined) throw new Error('there is no player in the room')
-    for (const text of ['a', 'b', 'c']) room().broadcast('said', { text, seat: 0 })
+    room().call(() => {
+      for (const text of ['a', 'b', 'c']) room().broadcast('said', { text, seat: 0 })
+    })
     expect(player.connection.outbox?.bytes).toBeGreaterThan(0)
     let sent = 0
     const link = { ...player.connection.link, ordered: true, bufferedBytes: 0, close: () => {} }
@@ -116,12 +122,12 @@ describe('a room with standbys', () => {
     const { server, core, room, hold, line: stream, texts, tick } = protectedRoom()
     const client = server.join()
     hold()
-    room().broadcast('said', { text: 'a', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'a', seat: 0 }))
     tick(3)
     stream.heldTick = Number.POSITIVE_INFINITY
-    room().broadcast('said', { text: 'b', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'b', seat: 0 }))
     core.committed()
-    room().broadcast('said', { text: 'c', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'c', seat: 0 }))
     tick()
     expect(texts(client)).toEqual(['a', 'b', 'c'])
   })
@@ -130,7 +136,7 @@ describe('a room with standbys', () => {
     const { server, core, room, hold, line: stream } = protectedRoom()
     const client = server.join()
     hold()
-    room().broadcast('said', { text: 'a', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'a', seat: 0 }))
     server.run(50)
     const from = client.messages.length
     client.control({ t: 'ping', id: 7 })
@@ -250,7 +256,7 @@ describe('a room with standbys', () => {
     const { server, core, room, hold, line: stream } = protectedRoom()
     const client = server.join()
     hold()
-    room().close('Over.')
+    room().call(() => room().close('Over.'))
     server.run(100)
     const ended = core.match.tick
     expect(stream.records.at(-1)?.tick).toBe(ended)
@@ -276,7 +282,7 @@ describe('a room with standbys', () => {
     const { server, room, hold } = protectedRoom()
     const client = server.join()
     hold()
-    room().close('Over.')
+    room().call(() => room().close('Over.'))
     server.run(1_200)
     expect([server.host.rooms.size, client.closed]).toEqual([0, undefined])
     hold(Number.POSITIVE_INFINITY)
@@ -322,7 +328,7 @@ describe('a room with standbys', () => {
     const { server, room, hold, texts } = protectedRoom({}, { mayAct: () => lease.held })
     const client = server.join()
     hold()
-    room().broadcast('said', { text: 'a', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'a', seat: 0 }))
     server.run(20)
     lease.held = false
     hold()
@@ -341,7 +347,7 @@ describe('a room with standbys', () => {
     server.play([player], 30)
     hold()
     const committed = core.match.tick
-    room().broadcast('said', { text: 'a', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'a', seat: 0 }))
     server.play([player], 30)
     expect(spectator.heads.at(-1)?.tick).toBeLessThanOrEqual(committed)
     expect(texts(spectator)).toEqual([])

@@ -31,7 +31,7 @@ function match() {
   })
   const keyframe = rig.core.backup.keyframe()
   const [one, two] = [rig.server.join(), rig.server.join()]
-  rig.room().scheduleEvery('ring', 100, 1)
+  rig.room().call(() => rig.room().scheduleEvery('ring', 100, 1))
   rig.room().random()
   for (let n = 0; n < 70; n++) {
     one.say('say', { text: `m${n}`, n: 1 })

@@ -100,10 +100,12 @@ describe('records', () => {
     const client = server.join()
     const from = standbyStream.records.length
     client.say('say', { text: 'x', n: 1 })
-    room().broadcast('said', { text: 'a', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'a', seat: 0 }))
     room().random()
-    room().list({ state: 'closed' })
-    room().schedule('end', 60_000, { n: 1 })
+    room().call(() => {
+      room().list({ state: 'closed' })
+      room().schedule('end', 60_000, { n: 1 })
+    })
     server.run(40)
     expect(kinds(standbyStream.notes(from)).sort()).toEqual(['heard', 'listing', 'random', 'said', 'secrets', 'timer'])
     expect(of(standbyStream.notes(from), 'random')[0]).toEqual(['random', ...core.match.random.state()])

@@ -107,20 +107,19 @@ export class InstrumentedGame {
   /** The function may throw an error with the code `refusal`, which is no mistake. */
   #instrumentedRule(where: string, run: AnyFunction, refusal?: NetErrorCode): AnyFunction {
     const isRefusal = (error: unknown) => refusal !== undefined && Reflect.get(Object(error), 'code') === refusal
-    const note = (error: unknown): void => {
+    const fail = (error: unknown): undefined => {
       if (!isRefusal(error)) this.#threw(where, error, outcomeOf(where, refusal))
+      if (isRefusal(error) || !NEEDED_TO_PLAY.has(where)) throw error
     }
+    const instrumentWriter = (value: unknown) =>
+      typeof value === 'function' ? this.#instrumentedRule(where, () => value(), refusal) : value
     return (...args) => {
       const startMs = this.#now()
       try {
         const result = run(...args)
-        const noted = result instanceof Promise ? result.catch(note) : result
-        // The server must see the function's own promise: one that is derived from it looks like an `await`.
-        return where === 'rules.onCreate' || where === 'rules.onRestore' ? noted : result
+        return result instanceof Promise ? result.then(instrumentWriter, fail) : result
       } catch (error) {
-        note(error)
-        if (isRefusal(error) || !NEEDED_TO_PLAY.has(where)) throw error
-        return undefined
+        return fail(error)
       } finally {
         this.serverMs += this.#now() - startMs
       }
