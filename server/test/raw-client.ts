@@ -45,7 +45,7 @@ import {
 import type { HostOptions } from '../src/host/host-options.ts'
 import type { PeerInfo } from '../src/host/peer-info.ts'
 import { RoomHost } from '../src/host/room-host.ts'
-import type { LogLine, Rules } from '../src/index.ts'
+import type { LogLine, Room, Rules } from '../src/index.ts'
 
 export class TestServer<S extends Shape> {
   readonly scheduler: VirtualScheduler
@@ -71,6 +71,13 @@ export class TestServer<S extends Shape> {
 
   run(ms: number): void {
     this.scheduler.runUntil(this.scheduler.now() + ms)
+  }
+
+  /** Changes a room, as a route does. */
+  call<Result>(run: (room: Room<S>) => Result, id = 'main'): Result {
+    const room = this.host.rooms.get(id)
+    if (room === undefined) throw new Error(`there is no room "${id}"`)
+    return room.call(() => run(room))
   }
 
   /** Opens a connection that has not joined a room yet. */

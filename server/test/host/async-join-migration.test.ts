@@ -9,8 +9,8 @@ function joining() {
   const account = later()
   const shards = twoShards({
     async onJoin(room: Room<Walkers>, { seat, options }: Player<Walkers>) {
-      room.spawn('walker', { owner: seat, x: seat })
       if (options !== undefined) await account.promise
+      return () => room.spawn('walker', { owner: seat, x: seat })
     },
   })
   const client = shards.first.connect()

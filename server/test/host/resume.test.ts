@@ -318,10 +318,8 @@ describe('a player who loses the connection', () => {
       const { server, calls, room } = start()
       const one = server.join()
       drop(server, one)
-      room().call(() => {
-        if (code === 'ROOM_CLOSED') room().close()
-        else server.host.close()
-      })
+      if (code === 'ROOM_CLOSED') room().call(() => room().close())
+      else server.host.close()
       server.run(40)
       expect(calls.at(-1)).toBe(`leave 1 ${code}`)
       const refusal = resume(server, secretOf(one)).of('refused')[0]
@@ -337,9 +335,11 @@ describe('a player who loses the connection', () => {
     const one = server.join()
     drop(server, one)
     // The warning is one of the 4,132.
-    for (let n = 0; n < 4_131; n++) room().broadcast('said', { text: `${n}`, seat: 0 })
-    const player = room().players.get(1)
-    if (player !== undefined) room().warn(player, 'Mind the gap.')
+    room().call(() => {
+      for (let n = 0; n < 4_131; n++) room().broadcast('said', { text: `${n}`, seat: 0 })
+      const player = room().players.get(1)
+      if (player !== undefined) room().warn(player, 'Mind the gap.')
+    })
     const again = resume(server, secretOf(one))
     const texts = again.of('msg').map(({ v }) => v[0])
     expect(again.messages[0]?.t).toBe('welcome')

@@ -40,7 +40,7 @@ function loading() {
   const server = start({
     async onCreate(room) {
       await loaded.promise
-      room.setSeats(2)
+      return () => room.setSeats(2)
     },
   })
   const load = async () => {
@@ -67,11 +67,11 @@ describe('a room whose rules set its seats', () => {
     const [first, second] = await come(server, {}, {}, {})
     expect(roomOf(server).seats).toBe(walkers.maxPlayers)
     const ticket = await server.host.reserve({ room: 'main' })
-    roomOf(server).call(() => roomOf(server).setSeats(2))
+    server.call((room) => room.setSeats(2))
     expect(await outcomes(server, { ticket })).toEqual([4])
     for (const client of [first, second]) client?.control({ t: 'leave' })
     expect(await outcomes(server, {})).toEqual(['ROOM_FULL'])
-    roomOf(server).call(() => roomOf(server).setSeats(3))
+    server.call((room) => room.setSeats(3))
     expect(await outcomes(server, {}, {})).toEqual([1, 'ROOM_FULL'])
     expect([...roomOf(server).players.keys()].sort()).toEqual([1, 3, 4])
   })
@@ -91,9 +91,7 @@ describe('a room whose rules set its seats', () => {
   it.each([0, 1.5, 5, Number.NaN, '2'])('refuses the number %s', async (count) => {
     const server = start({})
     await come(server, {})
-    expect(() => roomOf(server).call(() => roomOf(server).setSeats(count as number))).toThrow(
-      /BAD_ARGUMENT.*from 1 to 4/,
-    )
+    expect(() => server.call((room) => room.setSeats(count as number))).toThrow(/BAD_ARGUMENT.*from 1 to 4/)
   })
 })
 
@@ -154,9 +152,9 @@ describe('the seats stay', () => {
   it.each(['a failover', 'a move'])('through %s, also if the rules change the listing', async (kind) => {
     const shards = twoShards(FOR_TWO)
     await come(shards.first, {})
-    shards.room(shards.first).call(() => {
-      shards.room(shards.first).setSeats(3)
-      shards.room(shards.first).list({ attributes: { round: 2 } })
+    shards.first.call((room) => {
+      room.setSeats(3)
+      room.list({ attributes: { round: 2 } })
     })
     shards.run(100)
     const late = kind === 'a move' ? shards.core.lifecycle.stop().late : undefined
@@ -198,7 +196,7 @@ describe('a room that is listed as closed', () => {
     expect(await outcomes(server, {})).toEqual(['ROOM_FULL'])
     await expect(server.host.reserve({ room: 'main' })).rejects.toThrow(/ROOM_FULL.*closed/)
     await expect(server.host.reserveAll('main', [])).rejects.toThrow(/ROOM_FULL.*closed/)
-    room.call(() => server.host.rooms.get('main')?.list({ state: 'open' }))
+    server.call((room) => room.list({ state: 'open' }))
     expect(await outcomes(server, {})).toEqual([1])
   })
 
@@ -232,27 +230,22 @@ describe('a room that is listed as closed', () => {
     expect(await outcomes(server, { auth: 'cy' })).toEqual(['ROOM_FULL'])
     const [again] = await come(server, { auth: 'ann' })
     expect(again?.welcome?.seat).toBe(1)
-    const room = server.host.rooms.get('main')
-    for (const player of room?.players.values() ?? [])
-      if (player.seat === 1) room.call(() => room?.kick(player, 'cheating'))
+    server.call((room) => {
+      for (const player of room.players.values()) if (player.seat === 1) room.kick(player, 'cheating')
+    })
     server.run(50)
     expect(await outcomes(server, { auth: 'ann' })).toEqual(['KICKED'])
   })
 
   it.each([
-    ['by that hook', true, { auth: 'ann' }],
-    ['later', false, { auth: 'ann' }],
-    ['by that hook, without an account', true, { guest: 'the secret of a browser' }],
-  ])('admits a player whose onJoin was interrupted in a room that was locked %s', async (_, locks, hello) => {
-    const onJoin = async (room: Pick<Room<Walkers>, 'list'>) => {
-      if (locks) room.list({ state: 'closed' })
-      await new Promise(() => {})
-    }
-    const old = new TestServer(duels, { onJoin }, { authenticate })
+    ['with an account', { auth: 'ann' }],
+    ['without an account', { guest: 'the secret of a browser' }],
+  ])('admits a player %s whose onJoin was interrupted in a room that was locked meanwhile', async (_, hello) => {
+    const old = new TestServer(duels, { onJoin: () => later().promise }, { authenticate })
     const next = new TestServer(duels, {}, { authenticate })
     const room = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
     await come(old, hello)
-    room.forRules.call(() => room.forRules.list({ state: 'closed' }))
+    old.call((room) => room.list({ state: 'closed' }))
     old.run(50)
     const replica = next.host.games.upgrader.upgrade(room.backup.keyframe('for-restart'))
     next.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)

@@ -12,8 +12,10 @@ function start() {
     ...walkerRules,
     async onCreate(room) {
       await level.promise
-      room.setAttributes({ map: 'island' })
-      room.spawn('walker', { x: 5 })
+      return () => {
+        room.setAttributes({ map: 'island' })
+        room.spawn('walker', { x: 5 })
+      }
     },
     onTick: (room) => void (calls.length < 2 && calls.push(`tick ${room.tick} on ${room.attributes.map}`)),
     onDispose: () => void calls.push('dispose'),
@@ -128,8 +130,8 @@ describe('a room that another shard continues', () => {
     const shards = twoShards({
       async onCreate(room) {
         calls.push(`create ${room.world.walker.count}`)
-        room.spawn('walker', { x: 1 })
         await later().promise
+        return () => room.spawn('walker', { x: 1 })
       },
       onRestore: () => void calls.push('restore'),
     })

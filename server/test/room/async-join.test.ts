@@ -55,9 +55,11 @@ function start(rules: (load: () => Promise<void>) => Partial<Rules<Walkers>>, op
 const loading = (load: () => Promise<void>): Partial<Rules<Walkers>> => ({
   async onJoin(room, player) {
     await load()
-    player.setAttributes({ name: 'Ann' })
-    room.spawn('walker', { owner: player.seat, x: 7 })
-    room.send(player, 'said', { text: 'hello', seat: 0 })
+    return () => {
+      player.setAttributes({ name: 'Ann' })
+      room.spawn('walker', { owner: player.seat, x: 7 })
+      room.send(player, 'said', { text: 'hello', seat: 0 })
+    }
   },
 })
 
@@ -87,20 +89,23 @@ describe('an async onJoin', () => {
     expect([...room().players.keys()]).toEqual([1, 2, 3])
   })
 
-  it('refuses the player if it rejects, like one that throws, and removes what it has spawned', async () => {
+  it.each(['its promise', 'its function'])('refuses the player if %s fails, and changes nothing', async (part) => {
     for (const error of [new NetError('JOIN_REFUSED', 'You are banned.', ''), new Error('no database')]) {
       const { server, room, answer, errors, connect } = start(
         (load) => ({
           async onJoin(room, { seat }) {
-            room.spawn('walker', { owner: seat })
             await load()
+            return () => {
+              room.spawn('walker', { owner: seat })
+              room.spawn('walker')
+              throw error
+            }
           },
         }),
         { roomIdleMs: 60_000 },
       )
       const one = connect()
-      expect(room().world.walker.count).toBe(1)
-      await answer(error)
+      await answer(part === 'its promise' ? error : undefined)
       server.run(50)
       const isMeant = error instanceof NetError
       expect(one.closed?.code).toBe(isMeant ? 'JOIN_REFUSED' : 'INTERNAL')
@@ -112,12 +117,11 @@ describe('an async onJoin', () => {
     }
   })
 
-  it('gives the seat of a player who leaves meanwhile to the next one, runs onLeave, and refuses late calls', async () => {
+  it('gives the seat of a player who leaves meanwhile to the next one, and runs neither its function nor onLeave', async () => {
     const { server, room, calls, answer, errors, connect } = start((load) => ({
       onJoin(room, player) {
         const spawn = () => void room.spawn('walker', { owner: player.seat })
-        spawn()
-        return player.options === undefined ? undefined : load().then(spawn)
+        return player.options === undefined ? spawn() : load().then(() => spawn)
       },
     }))
     const gone = server.connect()
@@ -126,47 +130,36 @@ describe('an async onJoin', () => {
     gone.control({ t: 'leave' })
     server.run(50)
     const others = [connect(), connect(), connect(), connect()]
-    expect(others.map(({ welcome }) => welcome?.seat)).toEqual([2, 3, 4, 1])
-    const owners = () => [...room().world.walker].map(({ owner }) => owner).sort()
-    expect(owners()).toEqual([1, 2, 3, 4])
+    expect(others.map(({ welcome }) => welcome?.seat)).toEqual([1, 2, 3, 4])
     await answer()
-    expect(owners()).toEqual([1, 2, 3, 4])
-    expect(calls.filter((call) => call.startsWith('leave'))).toEqual(['leave 1 LEFT'])
-    expect(errors()).toEqual([])
-    expect(server.lines.find(({ event }) => event === 'hook-too-late')).toMatchObject({ level: 'info', room: 'main' })
+    server.run(50)
+    expect([...room().world.walker].map(({ owner }) => owner)).toEqual([1, 2, 3, 4])
+    expect([calls.filter((call) => call.startsWith('leave')), errors()]).toEqual([[], []])
   })
 
-  it('learns from player.hasLeft that the player has left; other calls for it are refused', async () => {
+  it('learns from player.hasLeft that the player has left', async () => {
     const seen: unknown[] = []
     const { server, answer, connect, errors } = start((load) => ({
-      async onJoin(room, player) {
+      async onJoin(_room, player) {
         await load()
         seen.push(player.connected, player.hasLeft)
-        for (const late of [
-          () => player.setAttributes({ name: 'late' }),
-          () => room.send(player, 'said', { text: 'late', seat: 0 }),
-          () => void room.spawn('walker', { owner: player.seat }),
-        ]) {
-          try {
-            late()
-          } catch (error) {
-            seen.push(error instanceof NetError && error.code)
-          }
-        }
-        room.spawn('walker', { x: 1 })
+        return () => void seen.push('the function')
       },
     }))
     connect().link.close({ code: 'CONNECTION_LOST', message: '' })
     server.run(0)
     await answer()
-    expect(seen).toEqual([false, true, 'BAD_STATE', 'BAD_STATE', 'BAD_STATE'])
-    expect(errors()).toEqual([])
+    server.run(50)
+    expect([seen, errors()]).toEqual([[false, true], []])
   })
 
   it('that takes longer than 10 s refuses the player, and others get the seat', async () => {
+    let joins = 0
     const { server, room, errors, connect } = start(
-      (load) => ({ onJoin: (_room, { seat }) => (seat === 1 ? load() : undefined) }),
-      { limits: { idleMs: 2_000 } },
+      (load) => ({ onJoin: () => (joins++ === 0 ? load() : undefined) }),
+      {
+        limits: { idleMs: 2_000 },
+      },
     )
     const one = connect()
     const player = server.join()
@@ -175,8 +168,7 @@ describe('an async onJoin', () => {
     server.play([player], 10)
     expect(one.of('refused')[0]).toMatchObject({ code: 'TIMED_OUT' })
     expect(errors().map(({ event }) => event)).toEqual(['join-rule-failed'])
-    expect([connect(), connect()].map(({ welcome }) => welcome?.seat)).toEqual([3, 4])
-    connect()
+    expect([connect(), connect(), connect()].map(({ welcome }) => welcome?.seat)).toEqual([1, 3, 4])
     expect(room().stats.players).toBe(4)
   })
 
@@ -206,22 +198,27 @@ describe('an async onJoin', () => {
     expect(connect().welcome?.seat).toBe(3)
   })
 
-  it('finds the others who are joining, so that a name is given only once', async () => {
+  it('gives a name only once, if its function checks that', async () => {
     const { server, room, answer, connect } = start((load) => ({
       async onJoin(room, player) {
-        const others = [...room.players.values(), ...room.joining]
-        if (others.some(({ attributes }) => attributes.name === 'Eve')) throw new NetError('JOIN_REFUSED', 'Taken.', '')
-        player.setAttributes({ name: 'Eve' })
         await load()
+        return () => {
+          if ([...room.players.values()].some(({ attributes }) => attributes.name === 'Eve'))
+            throw new NetError('JOIN_REFUSED', 'Taken.', '')
+          player.setAttributes({ name: 'Eve' })
+        }
       },
     }))
     const [one, two] = [connect(), connect()]
-    await settled()
-    server.run(50)
-    expect([one.closed, two.closed?.code, room().joining.length]).toEqual([undefined, 'JOIN_REFUSED', 1])
+    expect(room().joining.map(({ seat }) => seat)).toEqual([1, 2])
     await answer()
     server.run(50)
-    expect([one.welcome?.seat, room().joining, room().players.size]).toEqual([1, [], 1])
+    expect([one.welcome?.seat, two.closed?.code, room().joining, room().players.size]).toEqual([
+      1,
+      'JOIN_REFUSED',
+      [],
+      1,
+    ])
   })
 
   it('does not hold up the end of the room, and then does no harm', async () => {
@@ -256,12 +253,14 @@ describe('other async functions of the rules', () => {
     const step = async (): Promise<void> => {
       server.play([one], 2)
       await settled()
+      server.play([one], 1)
     }
     const names = () => errors().map(({ message }) => /rules\.([\w.]+)/.exec(message)?.[1])
     two.say('say', { text: 'hi' })
     await step()
     room().call(() => room().schedule('note', 1))
     await step()
+    room().call(() => room().unschedule('note'))
     expect(names()).toEqual(['messages.say', 'timers.note'])
     expect(errors()[0]).toMatchObject({ event: 'message-rule-failed', room: 'main', player: two.welcome?.playerId })
     expect(errors()[0]?.stack).toContain('no database')
@@ -283,65 +282,6 @@ describe('other async functions of the rules', () => {
     server.host.close()
     await settled()
     expect(names().slice(7)).toEqual(['onLeave', 'onDispose'])
-  })
-
-  it('keep the seat of their player free from others while they run, if another seat is free', async () => {
-    const { server, room, answer } = start((load) => ({
-      messages: {
-        async say(room: Room<Walkers>, player: Player<Walkers>) {
-          await load()
-          room.spawn('walker', { owner: player.seat, x: 9 })
-        },
-      },
-    }))
-    const one = server.join()
-    one.say('say', { text: 'forge a sword' })
-    server.run(20)
-    one.control({ t: 'leave' })
-    server.run(20)
-    const two = server.join()
-    expect(two.welcome?.seat).toBe(2)
-    await answer()
-    expect([...room().world.walker].map(({ owner }) => owner)).toEqual([2])
-    expect(server.join().welcome?.seat).toBe(1)
-  })
-})
-
-describe('an async function that is called again while it still waits', () => {
-  async function warnings(development: boolean, rules: (load: () => Promise<void>) => Partial<Rules<Walkers>>) {
-    const { server, answer } = start(rules, { development })
-    server.connect().hello()
-    for (let tick = 0; tick < 20; tick++) {
-      server.run(1000 / 60)
-      await settled()
-    }
-    await answer()
-    return server.lines.filter(({ event }) => event === 'calls-overlap').map(({ message }) => message.split(' was')[0])
-  }
-
-  it('is named once in the log, in development', async () => {
-    const slow = (load: () => Promise<void>): Partial<Rules<Walkers>> => ({
-      onCreate(room) {
-        room.scheduleEvery('saveScores', 50)
-        room.scheduleEvery('note', 50)
-      },
-      onTick: load,
-      timers: { note: load, saveScores: async () => await load() },
-    })
-    expect(await warnings(true, slow)).toEqual(['rules.onTick', 'rules.timers.saveScores', 'rules.timers.note'])
-    expect(await warnings(false, slow)).toEqual([])
-  })
-
-  it('is no mistake if it is done before the next call, or if each call has a timer of its own', async () => {
-    const quick = (load: () => Promise<void>): Partial<Rules<Walkers>> => ({
-      onCreate(room) {
-        for (let ms = 20; ms < 200; ms += 20) room.schedule('note', ms)
-        room.scheduleEvery('quick', 50)
-      },
-      onTick: () => Promise.resolve(),
-      timers: { note: load, quick: () => Promise.resolve() },
-    })
-    expect(await warnings(true, quick)).toEqual([])
   })
 })
 
@@ -379,7 +319,7 @@ describe('what rules do for a player who has left', () => {
     const warnings = () => server.lines.filter(({ event }) => event === 'player-has-left')
     server.play([one], 20 * 60)
     expect([calls.at(-2), player?.hasLeft, warnings()]).toEqual(['hasLeft in onLeave: true', true, []])
-    room().scheduleEvery('haunt', 20)
+    server.call((room) => room.scheduleEvery('haunt', 20))
     server.play([one], 10)
     expect(warnings().map(({ level, message }) => [level, message.split(' ')[0]])).toEqual([
       ['warn', 'player.setAttributes'],
@@ -395,7 +335,7 @@ describe('what rules do for a player who has left', () => {
       messages: {
         async say(room: Room<Walkers>, player: Player<Walkers>) {
           await load()
-          room.spawn('walker', { owner: player.seat, x: 9 })
+          return () => room.spawn('walker', { owner: player.seat, x: 9 })
         },
       },
     }))
@@ -406,6 +346,7 @@ describe('what rules do for a player who has left', () => {
     server.run(20)
     expect(server.join().welcome?.seat).toBe(3)
     await answer()
+    server.run(20)
     expect([...room().world.walker].map(({ owner }) => owner).sort()).toEqual([1, 2, 3, 4])
     expect(server.lines.map(({ event }) => event)).toContain('hook-too-late')
   })

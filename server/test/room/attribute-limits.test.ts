@@ -84,13 +84,13 @@ it('attributes that fill three quarters of their limit are named in the log once
   room.call(() => room.setAttributes({ chat: FULL.slice(4) }))
   server.play(clients, 2)
   expect(logged('attributes-nearly-full')).toEqual([])
-  room.call(() => {
-    for (let n = 0; n < 3; n++) {
+  for (let n = 0; n < 3; n++) {
+    room.call(() => {
       room.setAttributes({ chat: FULL.slice(3 - n) })
       for (const player of room.players.values()) player.setAttributes({ notes: ['x'.repeat(5_000)] })
-      server.play(clients, 2)
-    }
-  })
+    })
+    server.play(clients, 2)
+  }
   expect(logged('attributes-nearly-full')).toEqual([
     expect.stringContaining('room.attributes are nearly full: they take 39061 of 49152 bytes, and the largest, "chat"'),
     expect.stringContaining(
@@ -104,7 +104,7 @@ it('a newcomer to a full room of 32 gets all attributes, each as large as it may
     onJoin: (_room, player) => player.setAttributes({ notes: ['x'.repeat(6_000)] }),
   })
   const others = Array.from({ length: 30 }, () => server.join())
-  room.setAttributes({ chat: FULL })
+  room.call(() => room.setAttributes({ chat: FULL }))
   server.play([...clients, ...others], 2)
   const { welcome } = server.join()
   expect(welcome?.players).toHaveLength(32)
@@ -118,7 +118,7 @@ it('large boards of 39 players, with 110,000 values together, reach everybody, a
   const others = Array.from({ length: 37 }, () => server.join())
   for (let n = 1; n <= 2; n++) {
     for (const player of room.players.values())
-      player.setAttributes({ notes: Array.from({ length: 2_800 }, () => n) as unknown as string[] })
+      room.call(() => player.setAttributes({ notes: Array.from({ length: 2_800 }, () => n) as unknown as string[] }))
     server.play([...clients, ...others], 2)
   }
   const last = server.join()

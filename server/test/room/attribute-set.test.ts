@@ -25,7 +25,7 @@ const { world } = new Simulation(empty, {
 })
 
 function setUp<Data extends Record<string, unknown>>(initial: Data, owner: 'room' | 'player' = 'room') {
-  const transaction = new Transaction(world)
+  const transaction = new Transaction(world, () => false)
   const set = new AttributeSet(initial, owner, transaction)
   const call = (run: () => unknown): void => {
     transaction.begin()
@@ -53,11 +53,12 @@ const at = <Item>(list: readonly Item[], index: number) => list[index] as Item
 
 describe('limits', () => {
   it('refuse attributes that are too large for a welcome message, and keep the old ones', () => {
-    const { set } = setUp({ name: '' }, 'player')
-    expect(() => room.call(() => set.merge({ name: 'x'.repeat(7_000) }))).toThrow(
+    const { set, call } = setUp({ name: '' }, 'player')
+    const room = setUp({ name: '' })
+    expect(() => call(() => set.merge({ name: 'x'.repeat(7_000) }))).toThrow(
       /BAD_ARGUMENT.*"name".*Send large data as messages/,
     )
-    expect(() => room.call(() => setUp({ name: '' }).set.merge({ name: 'x'.repeat(17_000) }))).toThrow(
+    expect(() => room.call(() => room.set.merge({ name: 'x'.repeat(17_000) }))).toThrow(
       /room\.attributes\.name contains a string of more than/,
     )
     expect([set.now, set.draft, set.changed]).toEqual([{ name: '' }, { name: '' }, false])
@@ -88,7 +89,7 @@ describe('limits', () => {
     }
     const circle: Record<string, unknown> = {}
     circle.self = circle
-    const { set, data } = setUp({ hand: [1] as unknown[] })
+    const { set, call, data } = setUp({ hand: [1] as unknown[] })
     const cases: [unknown, string | RegExp][] = [
       [new Card(), 'hand[1] is a Card. Use a plain object with the properties that you need, such as {x, y}.'],
       [new Map([['a', 1]]), 'hand[1] is a Map. Use Object.fromEntries(map).'],
@@ -99,11 +100,11 @@ describe('limits', () => {
     for (const value of [new Date(0), () => 1, Number.NaN, undefined, { constructor: 1 }, circle])
       cases.push([value, /BAD_ARGUMENT: .*(Use|Leave)/])
     for (const [value, error] of cases) {
-      expect(() => room.call(() => set.merge({ hand: [1, value] }))).toThrow(error)
-      expect(() => room.call(() => data().hand.push(value))).toThrow(error)
+      expect(() => call(() => set.merge({ hand: [1, value] }))).toThrow(error)
+      expect(() => call(() => data().hand.push(value))).toThrow(error)
     }
-    expect(() => room.call(() => data().hand.push(data().hand))).toThrow('BAD_ARGUMENT')
-    expect(() => room.call(() => Reflect.set(data().hand, 5, 1))).toThrow('BAD_ARGUMENT')
+    expect(() => call(() => data().hand.push(data().hand))).toThrow('BAD_ARGUMENT')
+    expect(() => call(() => Reflect.set(data().hand, 5, 1))).toThrow('BAD_ARGUMENT')
     expect([set.now, data()]).toEqual([{ hand: [1] }, { hand: [1] }])
   })
 })
@@ -118,7 +119,7 @@ describe('a reference that the rules keep', () => {
     call(() => data().top.unshift(entry('d')))
     failing(() => [call(() => [data().top.reverse(), last.score++]), set.merge({ top: [] })])
     expect(last.score).toBe(9)
-    room.call(() => last.score++)
+    call(() => last.score++)
     expect(data().top[1]).toBe(last)
     expect(set.now.top).toEqual([entry('d'), entry('c', 10), entry('a', 3), entry('b', 2)])
   })
@@ -127,7 +128,7 @@ describe('a reference that the rules keep', () => {
     const { set, call, data } = board()
     const first = at(data().top, 0)
     call(() => Object.assign(data(), { best: first }))
-    room.call(() => first.score++)
+    call(() => first.score++)
     expect([set.now.best, Object(set.now.top)[0]]).toEqual([entry('a', 3), entry('a', 4)])
   })
 
@@ -150,7 +151,7 @@ describe('a reference that the rules keep', () => {
     call(() => [data().top.push(own, item), own.score++, item.score++])
     expect(() => own.score++).toThrow(TypeError)
     expect(() => item.score++).toThrow('would be lost')
-    room.call(() => at(data().top, 3).score++)
+    call(() => at(data().top, 3).score++)
     expect(Object(set.now.top).slice(3)).toEqual([entry('d', 2), entry('e', 1)])
   })
 
@@ -163,12 +164,12 @@ describe('a reference that the rules keep', () => {
   })
 
   it('to all attributes shows them as they were before setAttributes, and refuses to overwrite a newer one', () => {
-    const { set, data } = board()
+    const { set, call, data } = board()
     const before = data()
-    room.call(() => set.merge({ round: 1 }))
+    call(() => set.merge({ round: 1 }))
     expect([before.round, data().round]).toEqual([0, 1])
-    expect(() => room.call(() => before.round++)).toThrow('outdated "round"')
-    room.call(() => {
+    expect(() => call(() => before.round++)).toThrow('outdated "round"')
+    call(() => {
       before.top.length = 1
       before.best = entry('z')
     })
@@ -191,11 +192,11 @@ it('attributes can be cloned, printed and compared like plain data', () => {
 })
 
 it('a version shares all that has not changed, and a write of equal data makes none', () => {
-  const { set, data } = board()
+  const { set, call, data } = board()
   const before = set.now
-  room.call(() => set.merge({ best: entry(''), top: data().top.map((one) => ({ ...one })) }))
+  call(() => set.merge({ best: entry(''), top: data().top.map((one) => ({ ...one })) }))
   expect(set.now).toBe(before)
-  room.call(() => at(data().top, 1).score++)
+  call(() => at(data().top, 1).score++)
   expect([set.now.best === before.best, Object(set.now.top)[2] === Object(before.top)[2]]).toEqual([true, true])
   expect(Object(before.top)[1]).toEqual(entry('b', 2))
 })

@@ -322,16 +322,12 @@ describe('what rules do first', () => {
     ])
   })
 
-  it('lets an async onJoin tell of its player by a timer', async () => {
-    const load = async (room: Room<Cards>, player: Player<Cards>): Promise<void> => {
-      await Promise.resolve()
+  it('lets an async onJoin tell of its player', async () => {
+    const load = async (room: Room<Cards>, player: Player<Cards>) => () => {
       player.setAttributes({ name: `p${player.seat}` })
-      room.schedule('tell', 0, player.seat)
+      room.broadcast('told', { text: 'joined', seat: player.seat })
     }
-    const { server, clients } = serve({
-      onJoin: (room, player) => (player.seat < 3 ? undefined : load(room, player)),
-      timers: { tell: (room, seat) => room.broadcast('told', { text: 'joined', seat: Number(seat) }) },
-    })
+    const { server, clients } = serve({ onJoin: (room, player) => (player.seat < 3 ? undefined : load(room, player)) })
     const from = clients[0].messages.length
     server.connect().hello()
     server.play(clients, 2)

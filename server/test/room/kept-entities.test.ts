@@ -21,17 +21,20 @@ it('an entity that was kept over an await is still the same, and writing to one 
         const mine = room.world.walker.ownedBy(player.seat)
         if (first === undefined || mine === undefined) return
         const { id } = mine
-        room.despawn(first)
         await Promise.resolve()
-        seen.push(first.alive, mine.owner, room.find(id) === mine)
-        mine.x = 9
-        first.x = 5
+        return () => {
+          seen.push(first.alive, mine.owner, room.find(id) === mine)
+          mine.x = 9
+          first.x = 5
+        }
       },
     },
   })
   two.say('say', { text: 'hi' })
   server.play([one, two], 1)
+  room.call(() => room.despawn(room.world.walker.at(0)))
   await settled()
+  server.play([one, two], 1)
   expect(seen).toEqual([false, 2, true])
   const line = server.lines.find(({ event }) => event === 'message-rule-failed')
   expect(line?.message).toContain('walker.x was written, but this entity is gone')

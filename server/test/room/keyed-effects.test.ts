@@ -90,9 +90,10 @@ it('a save that hangs counts as failed after 60 s, so that newer ones are saved'
 it('a player who reloads the page finds what the game saved, however slow the database is', async () => {
   const store = new Map<string, number>()
   const { asked, save } = database()
-  const onJoin = async (of: Room<Walkers>, player: Player<Walkers>): Promise<void> => {
+  const onJoin = async (of: Room<Walkers>, player: Player<Walkers>) => {
     await of.effectsDone('ann')
-    room().call(() => player.setAttributes({ points: store.get('ann') ?? 0 }))
+    const points = store.get('ann') ?? 0
+    return () => player.setAttributes({ points })
   }
   const onLeave = (of: Room<Walkers>, { attributes }: Player<Walkers>): void =>
     of.effect('save', attributes.points, ANN)
@@ -107,7 +108,7 @@ it('a player who reloads the page finds what the game saved, however slow the da
   const before = server.join()
   await run(300)
   expect(player()?.attributes.points).toBe(0)
-  room().call(() => player()?.setAttributes({ points: 10 }))
+  server.call(() => player()?.setAttributes({ points: 10 }))
   before.link.close({ code: 'LEFT', message: '' })
   await run(100)
   server.join()

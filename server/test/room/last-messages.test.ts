@@ -41,9 +41,8 @@ it('messages that arrived before a kick, a lost connection or the end of the roo
     const [one, two] = [server.join(), server.join()]
     two.say('say', { text: 'last' })
     server.run(0)
-    const room = server.host.rooms.get('main')
-    const player = room?.players.get(2)
-    if (end === 'kick' && player !== undefined) room.call(() => room?.kick(player, 'Out.'))
+    const player = server.host.rooms.get('main')?.players.get(2)
+    if (end === 'kick' && player !== undefined) server.call((room) => room.kick(player, 'Out.'))
     if (end === 'lost') two.link.close({ code: 'CONNECTION_LOST', message: '' })
     if (end === 'close') server.host.runner.closeRoom('main', { code: 'ROOM_CLOSED', message: 'Over.' })
     if (end === 'stop') server.host.close()

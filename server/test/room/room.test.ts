@@ -255,7 +255,7 @@ describe('a running room', () => {
         void calls.push([players.size, world.walker.count, attributes.round]),
     })
     server.play([server.join(), server.join()], 2)
-    room.call(() => server.host.rooms.get('main')?.setAttributes({ round: 7 }))
+    server.call((room) => room.setAttributes({ round: 7 }))
     server.host.close()
     expect(calls).toEqual(['leave', 'leave', [0, 2, 7]])
   })

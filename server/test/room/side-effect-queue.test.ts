@@ -209,17 +209,13 @@ describe('an effect', () => {
     expect(server.lines.filter(({ event }) => event === 'effects-given-up')).toEqual([])
   })
 
-  it('that the end of a room has started runs, also with standbys, and so does one that comes after an await', async () => {
+  it('that the end of a room has started runs, also with standbys', () => {
     const done: unknown[] = []
     const ended: string[] = []
     const { server, room, hold } = protectedRoom(
       {
-        effects: { score: ({ id, data }) => void done.push([id.split('/').slice(2).join('/'), data]) },
-        async onLeave(of) {
-          of.effect('score', 'at once')
-          await Promise.resolve()
-          room().call(() => of.effect('score', 'later'))
-        },
+        effects: { score: ({ data }) => void done.push(data) },
+        onLeave: (of) => of.effect('score', 'at once'),
       },
       { onEffectsDone: (id) => void ended.push(id) },
     )
@@ -232,11 +228,8 @@ describe('an effect', () => {
     server.run(500)
     expect(done).toEqual([])
     hold(before + 2)
-    expect(done).toEqual([[expect.any(String), 'at once']])
-    await settled()
-    expect(done).toHaveLength(1)
+    expect(done).toEqual(['at once'])
     hold(before + 3)
-    expect(done[1]).toEqual([`${before + 1}/0`, 'later'])
     server.run(500)
     expect([ended, server.scheduler.pending]).toEqual([['main'], 0])
   })
@@ -286,7 +279,7 @@ describe('an effect', () => {
   it('whose promise never settles is named in the log', { tags: ['long'] }, () => {
     const { server, room } = protectedRoom({ effects: { score: () => new Promise(() => {}) } })
     const player = server.join()
-    room().effect('score')
+    room().call(() => room().effect('score'))
     server.play([player], 60 * 29)
     const slow = () => server.lines.filter(({ event }) => event === 'effect-slow').map(({ message }) => message)
     expect(slow()).toEqual([])
@@ -294,13 +287,12 @@ describe('an effect', () => {
     expect(slow()).toEqual([expect.stringContaining('rules.effects.score has been running for 30 s')])
   })
 
-  it('that late code starts after the room has moved is refused in the log', async () => {
-    const { server, core } = protectedRoom({ effects: { score: () => {} } })
-    const { forRules } = core
+  it('that late code starts after the room has moved throws', () => {
+    const { server, room } = protectedRoom({ effects: { score: () => {} } })
+    const late = room()
     server.host.runner.dropRoom('main', LOST)
-    const late = forRules as unknown as ReturnType<typeof server.host.rooms.get>
-    room().call(() => late?.effect('score', 1))
-    expect(server.lines.at(-1)).toMatchObject({ event: 'effects-given-up', level: 'error', room: 'main' })
+    expect(() => late.call(() => late.effect('score', 1))).toThrow('has ended or moved')
+    expect(() => late.effect('score', 1)).toThrow('outside a call')
   })
 
   it('is refused if it has no rule, if its data is not plain or too large, and while 4,000 others are unfinished', () => {
@@ -323,11 +315,10 @@ describe('an effect', () => {
   it('that hangs is named when there is no place for others', { tags: ['long'] }, () => {
     const { server, room } = protectedRoom({ effects: { load: () => new Promise(() => {}), save: () => {} } })
     const player = server.join()
-    room().effect('load')
+    room().call(() => room().effect('load'))
     server.play([player], 60 * 7)
-    const { effect } = room()
     expect(() => {
-      for (let n = 0; n <= 4_000; n++) effect.call(room(), 'save', n)
+      for (let n = 0; n <= 4_000; n++) server.call((room) => room.effect('save', n))
     }).toThrow(/The oldest is rules\.effects\.load, which has been running for 7 s/)
   })
 
@@ -356,7 +347,7 @@ describe('an effect', () => {
     const rules = { ...walkerRules, effects: { score: ({ data }: Done) => void done.push(data) } }
     const server = new TestServer<Walkers>(walkers, rules)
     server.join()
-    room().call(() => server.host.rooms.get('main')?.effect('score', 1))
+    server.call((room) => room.effect('score', 1))
     server.run(20)
     expect(done).toEqual([1])
   })
@@ -440,16 +431,14 @@ describe('a named timer', () => {
     const ran: string[] = []
     const names = ['first', 'b', 'a', 'd', 'c', 'last']
     const timers = Object.fromEntries(names.map((name) => [name, () => void ran.push(name)]))
-    const make = () => partsOf({ timers }).timers
-    const before = make()
-    room().call(() => {
-      for (const name of ['b', 'a', 'd', 'c']) before.schedule(0, 100, false, name, null)
-      before.schedule(0, 50, false, 'first', null)
-    })
-    const after = make()
-    carry(before, after)
-    room().call(() => after.schedule(0, 100, false, 'last', null))
-    after.run(10)
+    const [before, after] = [partsOf({ timers }), partsOf({ timers })]
+    const schedule = ({ hooks, timers }: typeof before, name: string, ms: number) =>
+      hooks.transact(undefined, () => timers.schedule(0, ms, false, name, null))
+    for (const name of ['b', 'a', 'd', 'c']) schedule(before, name, 100)
+    schedule(before, 'first', 50)
+    carry(before.timers, after.timers)
+    schedule(after, 'last', 100)
+    after.timers.run(10)
     expect(ran).toEqual(names)
   })
 

@@ -50,7 +50,7 @@ describe('a timer that throws', () => {
         if (ticks.push(room.tick) < 13) fail()
       },
     })
-    room().schedule('pay', 0, { coins: [5] })
+    room().call(() => room().schedule('pay', 0, { coins: [5] }))
     tick(100)
     expect([room().attributes.round, copied()]).toMatchObject([0, [{ name: 'pay', data: { coins: [5] } }]])
     tick(2_500)
@@ -111,17 +111,16 @@ describe('a timer that throws', () => {
 
 describe('an async timer', () => {
   /** Each run waits for the test twice. */
-  function waiting(changesAfter: number) {
+  function waiting(changes = true) {
     const waits: { resolve(): void; reject(error: Error): void }[] = []
     const wait = () => new Promise<void>((resolve, reject) => waits.push({ resolve, reject }))
     const load = vi.fn()
     const rig = start({
       async load(room) {
         load()
-        for (let awaits = 0; awaits < 3; awaits++) {
-          if (awaits === changesAfter) room.setAttributes({ round: room.attributes.round + 1 })
-          if (awaits < 2) await wait()
-        }
+        await wait()
+        await wait()
+        return changes ? () => room.setAttributes({ round: room.attributes.round + 1 }) : undefined
       },
     })
     const end = async (how: 'resolve' | 'reject') => {
@@ -135,7 +134,7 @@ describe('an async timer', () => {
   }
 
   it('stays in the copies and is retried until it has changed something', async () => {
-    const { end, state } = waiting(2)
+    const { end, state } = waiting()
     await end('resolve')
     expect(state()).toEqual([1, 0, 1])
     await end('reject')
@@ -145,25 +144,18 @@ describe('an async timer', () => {
     expect(state()).toEqual([2, 1, 0])
   })
 
-  it.each([0, 1])('never runs again once it has changed something after %d awaits', async (awaits) => {
-    const { end, state } = waiting(awaits)
-    await end('resolve')
-    expect(state()).toEqual([1, 1, 0])
-    await end('reject')
-    expect(state()).toEqual([1, 1, 0])
-  })
-
   it('is over when it ends without a change', async () => {
-    const { end, state } = waiting(-1)
+    const { end, state } = waiting(false)
     await end('resolve')
     await end('resolve')
     expect(state()).toEqual([1, 0, 0])
   })
 
-  it('is not retried if it was unscheduled while it waited', async () => {
-    const { room, end, state } = waiting(2)
+  it.each(['resolve', 'reject'] as const)('ends if it was unscheduled while its promise was to %s', async (how) => {
+    const { room, end, state } = waiting()
+    await end('resolve')
     room().call(() => room().unschedule('load'))
-    await end('reject')
+    await end(how)
     expect(state()).toEqual([1, 0, 0])
   })
 })

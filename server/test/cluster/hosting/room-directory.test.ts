@@ -323,17 +323,17 @@ it('lists its rooms with the attributes that the game sets, once for each change
     { ...entry, players: 1 },
   ])
   for (let n = 0; n < 3; n++) await come(near, { room: 'den' })
-  room.call(() => near.server.host.rooms.get('den')?.list({ attributes: { map: 'hills' } }))
+  near.server.call((room) => room.list({ attributes: { map: 'hills' } }), 'den')
   await pass(near.server, 100)
   near.kept.list()
   expect(near.listed.at(-1)).toMatchObject({ state: 'full', players: 4, attributes: { mode: 'duel', map: 'hills' } })
-  room.call(() => near.server.host.rooms.get('den')?.list({ state: 'closed' }))
+  near.server.call((room) => room.list({ state: 'closed' }), 'den')
   await pass(near.server, 100)
   near.kept.list()
   expect(near.listed.at(-1)?.state).toBe('closed')
-  expect(() =>
-    room.call(() => near.server.host.rooms.get('den')?.list({ attributes: { big: 'x'.repeat(2_000) } })),
-  ).toThrow('BAD_ARGUMENT')
+  expect(() => near.server.call((room) => room.list({ attributes: { big: 'x'.repeat(2_000) } }), 'den')).toThrow(
+    'BAD_ARGUMENT',
+  )
   near.kept.callbacks.close('den', 'removed')
   expect(near.listed.at(-1)).toMatchObject({ id: 'den', state: 'removed' })
 })
@@ -413,8 +413,8 @@ it('lets players into a new room after 5 s while the last one of that name still
   const saved: unknown[] = []
   const near = shard({}, { effects: { save: () => new Promise<void>((resolve) => saved.push(resolve)) } })
   const first = await come(near, { room: 'den' })
-  room.call(() => near.server.host.rooms.get('den')?.effect('save', 1, { key: 'ann' }))
-  room.call(() => near.server.host.rooms.get('den')?.close())
+  near.server.call((room) => room.effect('save', 1, { key: 'ann' }), 'den')
+  near.server.call((room) => room.close(), 'den')
   await pass(near.server, 100)
   near.answers.clear()
   expect([first.closed?.code, near.ended, saved.length]).toEqual(['ROOM_CLOSED', [], 1])

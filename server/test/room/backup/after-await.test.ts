@@ -1,4 +1,4 @@
-/** Tests that what rules do after an `await`, so between two ticks, reaches players, standbys and recordings. */
+/** Tests that what `room.call` does between two ticks, and what an `async` rule returns, reaches players, standbys and recordings. */
 import { openJournal, Replay } from '@tickmesh/shared'
 import { HEADER_COUNTS } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
@@ -8,7 +8,12 @@ import { settled } from '../../later.ts'
 import { makeWalkers, type Walkers } from '../../test-game.ts'
 import { protectedRoom } from './standby-rig.ts'
 
-it('everything that rules can do works after an await, and standbys and recordings get it', async () => {
+const WAYS: Record<string, (room: Room<Walkers>, write: () => void) => unknown> = {
+  'a returned function': (_room, write) => write,
+  'room.call': (room, write) => room.call(write),
+}
+
+it.each(Object.entries(WAYS))('%s can do everything, and standbys and recordings get it', async (_, run) => {
   const chunks: Uint8Array[] = []
   const ran: string[] = []
   const sink = { write: (bytes: Uint8Array) => void chunks.push(bytes), end: () => {} }
@@ -18,12 +23,12 @@ it('everything that rules can do works after an await, and standbys and recordin
         async say(of: Room<Walkers>, player: Player<Walkers>, { text }) {
           const mine = of.world.walker.ownedBy(player.seat)?.id ?? 0
           await Promise.resolve()
-          if (text === 'kick') return room().call(() => of.kick(player, 'Out.'))
-          if (text === 'close') return room().call(() => of.close('Over.'))
-          const fresh = room().call(() => of.spawn('walker', { owner: player.seat, x: 3 }))
-          room().call(() => (fresh.shots = 4))
-          const old = of.find(mine)
-          room().call(() => {
+          return run(of, () => {
+            if (text === 'kick') return of.kick(player, 'Out.')
+            if (text === 'close') return of.close('Over.')
+            const fresh = of.spawn('walker', { owner: player.seat, x: 3 })
+            fresh.shots = 4
+            const old = of.find(mine)
             if (old !== undefined) of.despawn(old)
             of.emit('shot', { by: fresh.id })
             player.setAttributes({ points: 9 })
@@ -79,56 +84,41 @@ it('everything that rules can do works after an await, and standbys and recordin
   expect([...(replay.world.byName.walker ?? [])]).toMatchObject([{ owner: 1, x: 3, shots: 4 }])
 })
 
-it('everything that rules do after the room has ended does no harm', async () => {
+it('nothing that an async onLeave does after the room has ended takes effect, and the log says so', async () => {
   const done: string[] = []
-  const { server, room } = protectedRoom({
+  const { server } = protectedRoom({
     timers: { ring: () => void done.push('timer') },
-    async onLeave(of, player) {
+    async onLeave(of) {
       await Promise.resolve()
-      const walker = room().call(() => of.spawn('walker', { owner: player.seat }))
-      room().call(() => {
-        of.despawn(walker)
-        of.emit('shot', { by: 1 })
-      })
-      player.setAttributes({ points: 9 })
-      room().call(() => {
-        of.setAttributes({ round: 2 })
-        of.send(player, 'said', { text: 'late', seat: 0 })
+      const write = () => {
+        done.push('write')
         of.broadcast('said', { text: 'late', seat: 0 })
-        of.warn(player, 'late')
-        of.kick(player, 'late')
-      })
-      room()
-        .call(() => of.schedule('ring', 0))
-        .cancel()
-      room().call(() => {
-        of.scheduleEvery('ring', 0)
-        of.list({ state: 'closed' })
-        of.close()
-      })
-      done.push('all')
+        of.schedule('ring', 0)
+      }
+      expect(() => of.call(write)).toThrow('has ended')
+      return write
     },
   })
   const one = server.join()
-  room().call(() => room().close())
+  server.call((room) => room.close())
   server.run(50)
   await settled()
   server.run(1_000)
-  expect([done, one.of('msg'), server.host.rooms.size, server.scheduler.pending]).toEqual([['all'], [], 0, 0])
-  expect(server.lines.filter(({ level }) => level === 'error')).toEqual([])
+  expect([done, one.of('msg'), server.host.rooms.size, server.scheduler.pending]).toEqual([[], [], 0, 0])
+  expect(server.lines.filter(({ level }) => level === 'error').map(({ message }) => message)).toEqual([
+    expect.stringMatching(/rules\.onLeave.*Remove `async`/s),
+  ])
 })
 
 it('with interest, frames that have waited for the standbys lack what rules have spawned meanwhile', () => {
-  const { server, room, hold } = protectedRoom({ interest: { visible: () => true } })
+  const { server, hold } = protectedRoom({ interest: { visible: () => true } })
   const client = server.join()
   hold()
-  room().call(() => {
-    for (let n = 0; n < 3; n++) {
-      server.play([client], 1)
-      room().spawn('walker', { owner: 1 })
-      hold()
-    }
-  })
+  for (let n = 0; n < 3; n++) {
+    server.play([client], 1)
+    server.call((room) => room.spawn('walker', { owner: 1 }))
+    hold()
+  }
   server.play([client], 6)
   expect(new Set(client.statuses)).toEqual(new Set(['ok']))
   expect(client.frames.find(client.newest)?.[HEADER_COUNTS]).toBe(4)

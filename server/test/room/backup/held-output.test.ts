@@ -307,7 +307,7 @@ describe('a room with standbys', () => {
     hold()
     burst.size = 40_000
     server.run(20)
-    room().broadcast('said', { text: 'last', seat: 0 })
+    room().call(() => room().broadcast('said', { text: 'last', seat: 0 }))
     server.run(40)
     expect(two.closed?.code).toBe('TOO_SLOW')
     expect(one.closed).toBeUndefined()

@@ -127,12 +127,11 @@ describe('a recorded room', () => {
     expect(replayed(journal()).players.size).toBe(0)
   })
 
-  it('records what rules do between ticks, as asynchronous work does', () => {
+  it('records what room.call does between ticks', () => {
     const { server, journal } = recorded()
     server.join()
-    const room = server.host.rooms.get('main')
-    room.call(() => room?.spawn('walker', { x: 77 } as never))
-    room.call(() => room?.setAttributes({ round: 9 }))
+    server.call((room) => room.spawn('walker', { x: 77 } as never))
+    server.call((room) => room.setAttributes({ round: 9 }))
     server.run(100)
     server.host.close()
     const replay = replayed(journal())

@@ -13,14 +13,14 @@ it('a standby computes the same match from the copy and the ticks that it gets',
     urls: [],
     append: (record: TickRecord) => records.push(record),
   } as const
-  const { match, copied, timers } = partsOf({}, { standby })
+  const { match, copied, timers, hooks } = partsOf({}, { standby })
   const backup = new StandbyBackup(copied)
   backup.start()
   const replica = new RoomReplica(walkers, backup.keyframe(), { nowMs: () => 0 })
   for (let tick = 1; tick <= 30; tick++) {
     match.begin(tick)
     if (tick === 5) match.sim.world.spawnByRules(0, match.sim.world.takeId(), 0)
-    if (tick === 9) timers.schedule(tick, 1_000, false, 'bell', { loud: true })
+    if (tick === 9) hooks.transact(undefined, () => timers.schedule(tick, 1_000, false, 'bell', { loud: true }))
     match.stepper.step(tick)
     match.store()
     backup.endTick(tick)
