@@ -43,11 +43,12 @@ export function addLoggedProblem({ event, message, stack, error }: LogLine, prob
   // The server fails some calls after their function has returned. If the stack lacks the game's line, `call` finds it.
   if (call !== undefined && error !== undefined)
     return problemCollector.threw(call, error, { level: 'error', remedy: '' })
+  const isBeforeSteps = event === 'room-failed' && message.includes(' at tick 0.')
   const [, code = 'ERROR', text = message] = /\b([A-Z]+_[A-Z_]+): (.*)$/s.exec(message) ?? []
   problemCollector.add({
     level: 'error',
     code,
-    where: call ?? PLACES[event] ?? 'match',
+    where: call ?? (isBeforeSteps ? 'rules' : PLACES[event]) ?? 'match',
     message: text,
     remedy: '',
     stack,
