@@ -16,17 +16,16 @@ it('players who gave up while onJoin hung keep nobody out, and get nothing on th
     answer = resolve
   })
   let waiting = 0
-  const events: string[] = []
   const rules = defineRules(game, {
     async onJoin(room, { seat, options }) {
       if (options !== undefined) {
         waiting++
         await database
       }
-      room.spawn('dot', { owner: seat, x: 100 })
+      return () => room.spawn('dot', { owner: seat, x: 100 })
     },
   })
-  const server = await serve(game, rules, { host: '127.0.0.1', log: ({ event }) => void events.push(event) })
+  const server = await serve(game, rules, { host: '127.0.0.1', log() {} })
   const ann = await join(game, server.url)
   for (let reload = 1; reload <= 3; reload++) {
     const tab = new AbortController()
@@ -40,8 +39,10 @@ it('players who gave up while onJoin hung keep nobody out, and get nothing on th
   const bob = await join(game, server.url)
   expect([ann.seat, bob.seat]).toEqual([1, 2])
   answer()
-  await expect.poll(() => events.filter((event) => event === 'hook-too-late').length).toBe(3)
-  expect([...(server.rooms.get('main')?.world.dot ?? [])].map(({ owner }) => owner)).toEqual([1, 2])
+  const room = server.rooms.get('main')
+  const tick = room?.tick ?? 0
+  await expect.poll(() => room?.tick).toBeGreaterThan(tick + 1)
+  expect([...(room?.world.dot ?? [])].map(({ owner }) => owner)).toEqual([1, 2])
   await Promise.all([ann.leave(), bob.leave()])
   await server.close()
 })

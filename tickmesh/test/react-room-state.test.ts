@@ -25,7 +25,8 @@ async function show<Props, Result>(use: (room: Room, props: Props) => Result, pr
   await soon(() => component.now).toBeDefined()
   const [inRules] = server.rooms.values()
   if (inRules === undefined) throw new Error('There is no room.')
-  return { room, component, state: inRules.state }
+  const change = (write: (state: typeof inRules.state) => unknown) => inRules.call(() => write(inRules.state))
+  return { room, component, change }
 }
 
 afterAll(async () => {
@@ -35,18 +36,18 @@ afterAll(async () => {
 })
 
 it('a selected object renders again only when its contents change, and keeps its unchanged parts', async () => {
-  const { room, component, state } = await show(
+  const { room, component, change } = await show(
     (room, min: number) => useRoomState(room, ({ hand }) => ({ high: hand.filter(({ rank }) => rank >= min) })),
     3,
   )
   const { now: before, renders } = component
   expect(before).toEqual({ high: [{ rank: 5 }] })
-  room.call(() => {
+  change((state) => {
     state.round++
     state.hand.push({ rank: 2 })
   })
   await soon(() => room.state.hand).toHaveLength(3)
-  room.call(() => state.hand.push({ rank: 9 }))
+  change((state) => state.hand.push({ rank: 9 }))
   await soon(() => component.now?.high).toHaveLength(2)
   // StrictMode renders each component twice.
   expect(component.renders - renders).toBe(2)
@@ -57,7 +58,7 @@ it('a selected object renders again only when its contents change, and keeps its
 })
 
 it('returns the whole view without a selector, nothing without a room, and a Set without rendering forever', async () => {
-  const { room, component, state } = await show(
+  const { room, component, change } = await show(
     (room) => ({
       whole: useRoomState(room),
       none: useRoomState(undefined as Room | undefined, ({ round }) => round),
@@ -65,7 +66,7 @@ it('returns the whole view without a selector, nothing without a room, and a Set
     }),
     undefined,
   )
-  room.call(() => (state.round = 4))
+  change((state) => (state.round = 4))
   await soon(() => component.now?.rounds).toEqual(new Set([4]))
   expect(component.now?.whole).toBe(room.state)
   expect(component.now?.none).toBeUndefined()

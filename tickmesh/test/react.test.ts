@@ -67,9 +67,8 @@ const target: JoinTarget<Kites> = (options) => {
 }
 
 const kickAll = () => {
-  room.call(() => {
-    for (const room of server.rooms.values()) for (const player of room.players.values()) room.kick(player, 'Out!')
-  })
+  for (const room of server.rooms.values())
+    for (const player of room.players.values()) room.call(() => room.kick(player, 'Out!'))
 }
 
 /** Joins the newest `server`. To join again takes until `isBack` resolves, as it does while a server starts. */
@@ -347,8 +346,9 @@ describe('useView', () => {
     await soon(() => frames).toBeGreaterThan(framesBefore + 3)
     expect(kites.renders).toBe(renders)
 
-    const kite = server.rooms.get('main')?.world.kite.ownedBy(climber.seat)
-    room.call(() => {
+    const rulesRoom = server.rooms.get('main')
+    rulesRoom?.call(() => {
+      const kite = rulesRoom.world.kite.ownedBy(climber.seat)
       if (kite) kite.height = 70
     })
     await soon(() => kites.now?.[1]?.height).toBe(70)
@@ -372,7 +372,7 @@ describe('a component that gets another room', () => {
       { room: a as Room<Kites> | undefined },
     )
     const rulesRoom = server.rooms.get('a')
-    for (const player of rulesRoom?.players.values() ?? []) rulesRoom.call(() => rulesRoom?.warn(player, 'Slower.'))
+    for (const player of rulesRoom?.players.values() ?? []) rulesRoom?.call(() => rulesRoom.warn(player, 'Slower.'))
     await soon(() => match.now).toBe('a: 2 Slower.')
     seen.clear()
     match.render({ room: b })
@@ -389,7 +389,7 @@ describe('useNotice', () => {
     await soon(() => inside().main).toEqual(['Ada'])
     const [room] = server.rooms.values()
     const [player] = room?.players.values() ?? []
-    for (const text of ['Slower.', 'Stop.']) if (player !== undefined) room.call(() => room?.warn(player, text))
+    for (const text of ['Slower.', 'Stop.']) if (player !== undefined) room?.call(() => room.warn(player, text))
     await soon(() => notice.now).toEqual({ kind: 'warning', message: 'Stop.' })
   })
 

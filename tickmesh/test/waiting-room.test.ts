@@ -1,8 +1,12 @@
 import { describe, expect, it } from 'vitest'
+import { line, SECOND } from '../../server/test/host/two-shards.ts'
+import { settled } from '../../server/test/later.ts'
+import { TestServer } from '../../server/test/raw-client.ts'
 import {
   addChatLine,
   type ChatLine,
   defineBots,
+  defineCharacter,
   defineGame,
   defineRules,
   NetError,
@@ -17,7 +21,7 @@ import { testMatch } from '../src/testing/index.ts'
 const game = defineGame({
   id: 'quiz',
   tickRate: 10,
-  attributes: { room: { games: 0, isPlaying: false }, player: { ...WAITING_ROOM_PLAYER } },
+  attributes: { room: { games: 0, isPlaying: false, pot: 0 }, player: { ...WAITING_ROOM_PLAYER } },
   messages: { toServer: waitingRoomMessages() },
 })
 
@@ -125,6 +129,96 @@ describe('a waiting room', () => {
 
   it('refuses rules that handle its messages themselves', () => {
     expect(() => quiz({ messages: { ready() {} } })).toThrow('rules.messages.ready')
+  })
+})
+
+describe('a waiting room around async hooks', () => {
+  const load = () => Promise.resolve()
+  const purse = defineCharacter({ initial: { gold: 100 } })
+
+  it('lets onJoin take a fee once, and a join that its function refuses changes nothing', async () => {
+    const rules = quiz({
+      character: purse,
+      async onJoin(room, player) {
+        await load()
+        return () => {
+          purse.change(player, (own) => (own.gold -= 10))
+          room.attributes.pot += 10
+          if (player.attributes.name === 'Eve') throw new NetError('JOIN_REFUSED', 'Not you.', '')
+        }
+      },
+    })
+    const match = testMatch(game, rules)
+    const join = (auth: string, name: string) => match.join({ auth, options: { name } })
+    await expect(join('eve', 'Eve')).rejects.toThrow('Not you.')
+    await Promise.all([join('ann', 'Ann'), join('bob', 'Ann')])
+    await join('eve', 'Eva')
+    const seen = [...match.room.players.values()].map((one) => ({ ...one.attributes, ...purse.of(one) }))
+    expect(seen).toMatchObject([
+      { name: 'Ann', isHost: true, gold: 90 },
+      { name: 'Ann 2', isHost: false, gold: 90 },
+      { name: 'Eva', isHost: false, gold: 90 },
+    ])
+    expect(match.room.attributes.pot).toBe(30)
+  })
+
+  it('does not hide an onJoin that writes before it waits', async () => {
+    const rules = quiz({
+      async onJoin(room) {
+        room.attributes.pot += 10
+        await load()
+      },
+    })
+    const match = testMatch(game, rules)
+    await expect(match.join()).rejects.toThrow('returned a promise')
+    expect([match.room.attributes.pot, match.room.players.size]).toEqual([0, 0])
+  })
+
+  it.each([0, 10])('passes the host on, and starts once, after an onLeave that pays %d', async (fee) => {
+    const rules = quiz({
+      async onLeave(room) {
+        await load()
+        return fee === 0 ? undefined : () => (room.attributes.pot += fee)
+      },
+    })
+    const { match, ann, bob, cy, hosts } = await threePlayers(rules)
+    for (const player of [bob, cy]) player.send('ready', { on: true })
+    await ann.leave()
+    await match.run(500)
+    expect([hosts(), match.room.attributes]).toMatchObject([['Bob'], { games: 1, pot: fee }])
+  })
+
+  it('keeps a host who returns in time, and runs the functions of onDisconnect and onReconnect once', async () => {
+    const rules = quiz({
+      onDisconnect: (room) => load().then(() => () => (room.attributes.pot += 10)),
+      onReconnect: (room) => load().then(() => () => (room.attributes.pot += 1)),
+    })
+    const { match, ann, hosts } = await threePlayers(rules)
+    ann.disconnect()
+    await match.run(10_000)
+    await ann.reconnect()
+    await match.run(30_000)
+    expect([hosts(), match.room.attributes.pot]).toEqual([['Ann'], 11])
+    ann.disconnect()
+    await match.run(40_000)
+    expect([hosts(), match.room.attributes.pot]).toEqual([['Bob'], 21])
+  })
+
+  it('replaces a host who does not return to a resumed match, and runs the function of onRestore once', async () => {
+    const rules = quiz({ onRestore: (room) => load().then(() => () => (room.attributes.pot += 10)) })
+    const start = () => new TestServer(game, rules, { graceMs: 600_000, limits: { idleMs: 600_000 } })
+    const [old, next] = [start(), start()]
+    const core = old.host.runner.openRoom('main', { epoch: [1, 1, 1], created: {}, standby: line() })
+    const [, bob] = ['Ann', 'Bob'].map((name) => old.join('main', {}, { options: { name } }))
+    const replica = next.host.games.upgrader.upgrade(core.backup.keyframe('for-restart'))
+    next.host.runner.restoreRoom('main', { epoch: SECOND, created: {} }, replica)
+    next.run(100)
+    await settled()
+    next.connect().hello({ room: 'main', resume: bob?.welcome?.resume })
+    next.run(40_000)
+    const room = next.call((room) => room)
+    expect([...room.players.values()].map(({ attributes }) => attributes.isHost)).toEqual([false, true])
+    expect([room.attributes.pot, next.lines.filter(({ level }) => level === 'error')]).toEqual([10, []])
   })
 })
 

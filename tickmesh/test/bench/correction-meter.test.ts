@@ -12,14 +12,14 @@ async function watch<S extends Shape>(game: Game<S>, rules: Rules<S>) {
   await lab.run(600)
   player.onFrame(() => meter.onFrame(player))
   await lab.run(50)
-  const world = lab.host.rooms.get('main')?.world
-  if (world === undefined) throw new Error('The room has ended.')
+  const room = lab.host.rooms.get('main')
+  if (room === undefined) throw new Error('The room has ended.')
   const seen = async (change: () => unknown) => {
-    change()
+    room.call(change)
     await lab.run(250)
     return meter.corrections.splice(0)
   }
-  return { player, world, seen }
+  return { player, world: room.world, seen }
 }
 
 function yard(predict: 'own' | 'all') {
@@ -37,18 +37,16 @@ function yard(predict: 'own' | 'all') {
 it('a push is visible, but new health and a teleport are not', async () => {
   const { player, world, seen } = await yard('own')
   const me = world.thing.at(0)
-  expect(await seen(() => room.call(() => Object.assign(me, { x: 3, y: 4 })))).toEqual([{ own: 5, others: 0 }])
-  expect(await seen(() => room.call(() => Object.assign(me, { health: 9 })))).toEqual([])
-  expect(await seen(() => room.call(() => Object.assign(me, { x: 90 }).teleported()))).toEqual([])
+  expect(await seen(() => Object.assign(me, { x: 3, y: 4 }))).toEqual([{ own: 5, others: 0 }])
+  expect(await seen(() => Object.assign(me, { health: 9 }))).toEqual([])
+  expect(await seen(() => Object.assign(me, { x: 90 }).teleported())).toEqual([])
   expect(player.stats.ownCorrections).toBe(3)
 })
 
 it('another entity counts apart from the own ones, and only if it is drawn from the prediction', async () => {
   const [all, own] = [await yard('all'), await yard('own')]
-  expect(await all.seen(() => room.call(() => Object.assign(all.world.thing.at(1), { x: 7 })))).toEqual([
-    { own: 0, others: 7 },
-  ])
-  expect(await own.seen(() => room.call(() => Object.assign(own.world.thing.at(1), { x: 7 })))).toEqual([])
+  expect(await all.seen(() => Object.assign(all.world.thing.at(1), { x: 7 }))).toEqual([{ own: 0, others: 7 }])
+  expect(await own.seen(() => Object.assign(own.world.thing.at(1), { x: 7 }))).toEqual([])
 })
 
 it('a position with other names than x and y counts', async () => {
@@ -56,17 +54,15 @@ it('a position with other names than x and y counts', async () => {
   const game = defineGame({ id: 'sheet', input: {}, entities: { thing } })
   const rules = defineRules(game, { onJoin: (room, { seat }) => void room.spawn('thing', { owner: seat }) })
   const { world, seen } = await watch(game, rules)
-  expect(await seen(() => room.call(() => Object.assign(world.thing.at(0), { left: 6, top: 8 })))).toEqual([
-    { own: 10, others: 0 },
-  ])
+  expect(await seen(() => Object.assign(world.thing.at(0), { left: 6, top: 8 }))).toEqual([{ own: 10, others: 0 }])
 })
 
 it('a passenger counts only by its move on the vehicle', async () => {
   const { world, seen } = await yard('all')
   const [me, van] = [world.thing.at(0), world.thing.at(1)]
-  await seen(() => room.call(() => Object.assign(me, { on: van.id })))
-  expect(await seen(() => room.call(() => Object.assign(van, { x: 7 })))).toEqual([{ own: 0, others: 7 }])
-  expect(await seen(() => room.call(() => Object.assign(me, { x: 9 })))).toEqual([{ own: 2, others: 0 }])
+  await seen(() => Object.assign(me, { on: van.id }))
+  expect(await seen(() => Object.assign(van, { x: 7 }))).toEqual([{ own: 0, others: 7 }])
+  expect(await seen(() => Object.assign(me, { x: 9 }))).toEqual([{ own: 2, others: 0 }])
 })
 
 it("with predict: 'near', a body within reach counts, and a distant one does not", { tags: ['long'] }, async () => {

@@ -160,7 +160,7 @@ test.each([{}, { interest: { grid: { radius: 400, around: ['hero' as const] } } 
     await match.run(800)
     expect(ann.own('hero')).toMatchObject({ y: 516, grounded: true })
     expect(ann.room.stats.ownCorrections).toBe(ownCorrections)
-    match.room.world.ground.fill(0, 32, 120, 3, false)
+    match.room.call(() => match.room.world.ground.fill(0, 32, 120, 3, false))
     await match.run(1_500)
     for (const player of [ann, bob]) {
       expect(player.state('hero').map(({ y }) => Math.round(y))).toEqual([548, 548])

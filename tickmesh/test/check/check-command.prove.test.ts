@@ -157,6 +157,22 @@ it('tickmesh check names the line of a call that fails after its function has re
   ])
 })
 
+it('tickmesh check names the lines of async rules that write', async () => {
+  const found = await findingsOfRules(
+    'messages: { async board(room) {',
+    "room.spawn('dot') },",
+    'async sail(room) { await null',
+    "room.spawn('dot') } },",
+    'async onDispose(room) {',
+    "return () => room.spawn('dot') },",
+  )
+  expect(found.sort()).toEqual([
+    'BAD_STATE rules.messages.board src/game.ts:6',
+    'BAD_STATE rules.messages.sail src/game.ts:8',
+    'BAD_STATE rules.onDispose src/game.ts:9',
+  ])
+})
+
 it('tickmesh check names the hook that overwrites an edit', async () => {
   const found = await findingsOfRules(
     "onJoin: (room, player) => void room.spawn('dot', { owner: player.seat, gold: hero.of(player).gold }),",

@@ -91,7 +91,7 @@ describe('checkGame', () => {
     const rules = defineRules(game, {
       async onJoin(room, { seat }) {
         await load()
-        room.spawn('dot', { owner: seat })
+        return () => room.spawn('dot', { owner: seat })
       },
     })
     expect(await problemsOf({ game, rules })).toEqual([])

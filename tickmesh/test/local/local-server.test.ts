@@ -1,4 +1,4 @@
-import { axis2, defineBots, defineGame, defineRules, defineState, fixed, stateOf } from 'tickmesh'
+import { axis2, defineBots, defineGame, defineRules, defineState, fixed, int, request, stateOf } from 'tickmesh'
 import type { Room } from 'tickmesh/client'
 import { localServer, playLocally } from 'tickmesh/local'
 import { afterEach, expect, it, vi } from 'vitest'
@@ -64,6 +64,33 @@ it('a player gets its view of a private state', async () => {
   const cards = defineGame({ id: 'cards', state: stateOf<typeof state>() })
   const room = await playLocally(cards, defineRules(cards, { state, onJoin: (room) => room.state.cards.push(7) }))
   expect(room.state).toEqual({ card: 7 })
+  await room.leave()
+})
+
+it('an async rule writes in the function that it returns, and any other write changes nothing', async () => {
+  const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
+  const sale = request({}, { gold: int(0, 100) })
+  const messages = { toServer: { buy: sale, payFirst: sale, payAfter: sale } }
+  const shop = defineGame({ id: 'shop', attributes: { room: { gold: 0 } }, messages })
+  const shopRules = defineRules(shop, {
+    onJoin: async (room) => () => room.setAttributes({ gold: 100 }),
+    messages: {
+      async buy(room) {
+        await Promise.resolve()
+        return () => ({ gold: --room.attributes.gold })
+      },
+      payFirst: async (room) => ({ gold: --room.attributes.gold }),
+      payAfter: (room) => Promise.resolve().then(() => ({ gold: --room.attributes.gold })),
+    },
+  })
+  const room = await playLocally(shop, shopRules, { development: false })
+  expect(await room.request('buy', {})).toEqual({ gold: 99 })
+  for (const name of ['payFirst', 'payAfter'] as const) await expect(room.request(name, {})).rejects.toThrow()
+  expect(await room.request('buy', {})).toEqual({ gold: 98 })
+  expect(logged.mock.calls.map(([text]) => text)).toEqual([
+    expect.stringMatching(/payFirst.*BAD_STATE/s),
+    expect.stringMatching(/payAfter.*BAD_STATE/s),
+  ])
   await room.leave()
 })
 

@@ -39,8 +39,9 @@ const names = ['desert', 'sea']
 export const rules = defineRules(game, {
   async onCreate(room) {
     const map = readTiled(await readFile(new URL('./land.tmj', import.meta.url)))
-    room.setLevel({ name: names[0] ?? '', map })
+    const [name = ''] = names
     names.reverse()
+    return () => room.setLevel({ name, map })
   },
   onJoin(room, player) {
     room.spawn('walker', { owner: player.seat })

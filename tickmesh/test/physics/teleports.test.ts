@@ -141,7 +141,7 @@ describe.each([2, 3])('in %dD', (dimensions) => {
       player.room.onFrame((view) => drawn.add(Math.round(view.heavy.at(0).x)))
       await match.run(50)
       if (who === 'a step') player.press('jump')
-      else jump(match.room.world.link.at(0))
+      else match.room.call(() => jump(match.room.world.link.at(0)))
       await match.run(500)
       expect([...drawn]).toEqual([1, 201])
       const replay = new Replay(openJournal(match.recording(), game))

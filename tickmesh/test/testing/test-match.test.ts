@@ -134,7 +134,7 @@ describe('testMatch', () => {
       async onJoin(room, player) {
         const text = await readFile(import.meta.filename, 'utf8')
         await new Promise((resolve) => setTimeout(resolve, 20))
-        room.spawn('dot', { owner: player.seat, x: text.length > 0 ? 5 : 0 })
+        return () => room.spawn('dot', { owner: player.seat, x: text.length > 0 ? 5 : 0 })
       },
     })
     const match = testMatch(game, saved)
