@@ -41,7 +41,7 @@ describe.each(recipes)('$name in a ranked room', ({ name, files }) => {
       ['bob', 'bo', 'ben'],
     ])
     for (const account of teams.flat().reverse()) await enter(account)
-    expect(match.room.rate([1, 2])).toBe(true)
+    expect(match.room.call(() => match.room.rate([1, 2]))).toBe(true)
     expect(await winners()).toEqual(teams[0])
   })
 
@@ -94,7 +94,7 @@ describe.each(recipes)('$name in a ranked room', ({ name, files }) => {
     const { match, enter, winners } = await start()
     const bob = await enter('bob')
     await enter('ann')
-    match.room.rate([2, 1])
+    match.room.call(() => match.room.rate([2, 1]))
     await bob.leave()
     expect(await winners()).toEqual(['bob'])
   })

@@ -10,11 +10,11 @@ const BAD: TestNetwork = { rttMs: 200, jitterMs: 20, loss: 0.02 }
 async function annAtHerPad(network: TestNetwork) {
   const match = testMatch(game, rules, { network })
   const ann = await match.join()
-  Object.assign(match.room.world.player.at(0), { x: pads.blue.x - 2, z: 0, reload: 0 })
+  match.room.call(() => Object.assign(match.room.world.player.at(0), { x: pads.blue.x - 2, z: 0, reload: 0 }))
   await match.run(1_000)
   /** Lays a new crate behind her, and lets her turn and lift it. */
   async function fetchCrate() {
-    const { id } = match.room.spawn('crate', { x: pads.blue.x - 3.5, y: 0.5, z: 0 })
+    const { id } = match.room.call(() => match.room.spawn('crate', { x: pads.blue.x - 3.5, y: 0.5, z: 0 }))
     ann.hold({ aim: Math.PI })
     await match.run(600)
     ann.press('grab')
@@ -57,7 +57,9 @@ test('a throw shows at once, although the server is 200 ms away', async () => {
 test('a cannon ball topples a tower, and two players see the same heap', async () => {
   const { match, ann } = await annAtHerPad(BAD)
   const bob = await match.join()
-  for (let level = 0; level < 6; level++) match.room.spawn('crate', { ...pads.blue, y: level + 0.5 })
+  match.room.call(() => {
+    for (let level = 0; level < 6; level++) match.room.spawn('crate', { ...pads.blue, y: level + 0.5 })
+  })
   await match.run(1_000)
   expect(heightOf('blue', bob.state('crate'))).toBe(6)
   ann.press('fire')
@@ -94,8 +96,10 @@ test('a crate falls when its carrier leaves', async () => {
 test('the next round begins with the piles as they were, and without points', async () => {
   const match = testMatch(game, rules)
   await match.join()
-  Object.assign(match.room.world.crate.at(0), pads.red)
-  match.room.world.clock.at(0).left = 2
+  match.room.call(() => {
+    Object.assign(match.room.world.crate.at(0), pads.red)
+    match.room.world.clock.at(0).left = 2
+  })
   await match.until(() => match.room.attributes.phase === 'over')
   expect(match.room.attributes.red).toBeGreaterThan(0)
   await match.until(() => match.room.attributes.phase === 'play')
@@ -107,8 +111,10 @@ test('bots build a tower, and shoot at a higher one', async () => {
   const match = testMatch(game, rules, { bots })
   const ann = await match.join()
   await match.until(() => heightOf('red', match.room.world.crate) >= 3)
-  for (let level = 0; level < 9; level++) match.room.spawn('crate', { x: pads.blue.x - 1.5, y: level + 0.5, z: -1.5 })
-  for (const player of match.room.world.player) player.reload = 0
+  match.room.call(() => {
+    for (let level = 0; level < 9; level++) match.room.spawn('crate', { x: pads.blue.x - 1.5, y: level + 0.5, z: -1.5 })
+    for (const player of match.room.world.player) player.reload = 0
+  })
   await match.until(() => ann.events('act').some(({ kind }) => kind === 'shoot'))
   await match.until(() => heightOf('blue', match.room.world.crate) < 8)
 })

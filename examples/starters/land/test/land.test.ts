@@ -55,10 +55,12 @@ test('a trail that closes a bay takes the whole bay, with the land of others in 
   const match = newMatch()
   const ann = await match.join()
   const { ground, runner } = match.room.world
-  ground.fill(10, 10, 100, 100, ann.seat)
-  ground.fill(50, 20, 20, 90, 0)
-  ground.set(60, 25, 9)
-  Object.assign(runner.at(0), { x: 45, y: 105 })
+  match.room.call(() => {
+    ground.fill(10, 10, 100, 100, ann.seat)
+    ground.fill(50, 20, 20, 90, 0)
+    ground.set(60, 25, 9)
+    Object.assign(runner.at(0), { x: 45, y: 105 })
+  })
   ann.hold({ move: { x: 1, y: 0 } })
   await match.until(() => ann.events('took').length > 0)
   await match.run(100)
@@ -72,7 +74,7 @@ test('a player whose trail is cut loses its land, and begins again', async () =>
   const { x, y } = ann.own('runner')
   ann.hold({ move: { x: 1, y: 0 } })
   await match.run(1_500)
-  Object.assign(match.room.world.runner.ownedBy(bob.seat) ?? {}, { x: x + 15, y: y - 5 })
+  match.room.call(() => Object.assign(match.room.world.runner.ownedBy(bob.seat) ?? {}, { x: x + 15, y: y - 5 }))
   bob.hold({ move: { x: 0, y: 1 } })
   await match.run(1_000)
   expect(ann.events('out')).toMatchObject([{ seat: ann.seat, by: bob.seat }])
@@ -87,7 +89,7 @@ test('the player with the most land wins, and a new round begins on empty ground
   const ann = await match.join()
   const bob = await match.join()
   await runLoop(match, bob)
-  match.room.world.clock.at(0).left = 0.3
+  match.room.call(() => (match.room.world.clock.at(0).left = 0.3))
   await match.run(1_000)
   expect(ann.room.attributes.winner).toBe(bob.seat)
   await match.run(6_000)
@@ -100,7 +102,7 @@ test('the end of a round does not pull a runner back', async () => {
   const match = newMatch(200)
   const ann = await match.join()
   ann.hold({ move: { x: 1, y: 0 } })
-  match.room.world.clock.at(0).left = 1
+  match.room.call(() => (match.room.world.clock.at(0).left = 1))
   await match.until(() => ann.own('runner').state === 'out')
   expect(match.room.world.runner.at(0).state).toBe('running')
   await match.run(500)
@@ -134,7 +136,7 @@ test('bots take land, and a player who comes late gets all of it', async () => {
   await match.join()
   await match.run(12_000)
   expect(match.room.attributes.land.filter((cells) => cells > 300).length).toBeGreaterThan(3)
-  match.room.world.clock.at(0).left = 0
+  match.room.call(() => (match.room.world.clock.at(0).left = 0))
   const bob = await match.join()
   await match.run(500)
   let seen: number[] = []

@@ -11,8 +11,8 @@ const potions = (count: number) => [{ item: 'potion', count }]
 /** Ann has offered Bob a potion. Bob has 12 gold. */
 async function withOffer() {
   const town = await twoHeroes()
-  const { ann, bob, heroOf } = town
-  heroOf(bob).gold = 12
+  const { match, ann, bob, heroOf } = town
+  match.room.call(() => (heroOf(bob).gold = 12))
   const offer = (price: number) => ann.request('offer', { ...TERMS, price, to: heroOf(bob).id })
   const accept = (price: number) => bob.request('acceptOffer', { ...TERMS, price, from: heroOf(ann).id })
   await offer(5)
@@ -35,14 +35,14 @@ test('a trade happens once, at the price that both have seen, and shows in the l
 
 test('a trade changes nothing if the item, the gold, room in the bag or the seller is missing', async () => {
   const { match, ann, bob, heroOf, put, offer, accept } = await withOffer()
-  heroOf(ann).bag.clear()
+  match.room.call(() => heroOf(ann).bag.clear())
   await expect(accept(5)).rejects.toMatchObject({ text: 'Ann has no Potion.' })
-  heroOf(ann).bag.push({ item: 'potion', count: 1 })
+  match.room.call(() => heroOf(ann).bag.push({ item: 'potion', count: 1 }))
   bob.send('declineOffer')
   await match.run(500)
   await offer(13)
   await expect(accept(13)).rejects.toMatchObject({ text: 'You need 1 more gold.' })
-  heroOf(bob).bag.assign(Array(10).fill({ item: 'bone', count: 1 }))
+  match.room.call(() => heroOf(bob).bag.assign(Array(10).fill({ item: 'bone', count: 1 })))
   bob.send('declineOffer')
   await match.run(500)
   await offer(5)
@@ -74,7 +74,7 @@ test('a second tab takes the hero over', async () => {
 test('a hero takes its gold into the cave and back', async () => {
   const { match, ann, heroOf, put, terrain } = await twoHeroes()
   await expect(ann.request('takeStairs')).rejects.toMatchObject({ text: 'Come to the stairs first.' })
-  heroOf(ann).gold = 30
+  match.room.call(() => (heroOf(ann).gold = 30))
   put(ann, terrain.stairs)
   await ann.request('takeStairs')
   await match.run(4_000)

@@ -25,7 +25,7 @@ test('a click shows its path at once, and the hero walks around a house', async 
 test('a hero defeats a slime, and only its own player sees the loot in the bag', async () => {
   const { match, ann, bob, heroOf, put } = await twoHeroes()
   put(ann, MEADOW)
-  hatch(match.room, { kind: 'slime', home: MEADOW })
+  match.room.call(() => hatch(match.room, { kind: 'slime', home: MEADOW }))
   await match.until(() => heroOf(ann).bag.length === 2)
   await match.run(500)
   expect(ann.own('hero')).toMatchObject({ xp: 4, bag: [{ item: 'potion' }, { item: 'jelly', count: 1 }] })
@@ -33,13 +33,13 @@ test('a hero defeats a slime, and only its own player sees the loot in the bag',
 })
 
 test('the shop buys loot and sells a sword, and says why it refuses', async () => {
-  const { ann, heroOf, put, terrain } = await twoHeroes()
+  const { match, ann, heroOf, put, terrain } = await twoHeroes()
   const buy = (item: 'sword' | 'crown') => ann.request('buy', { item })
   await expect(buy('sword')).rejects.toMatchObject({ text: 'Come to the shop first.' })
   put(ann, { x: terrain.shop.x, y: terrain.shop.y + TILE })
   await expect(buy('sword')).rejects.toMatchObject({ text: 'You need 20 more gold.' })
   await expect(buy('crown')).rejects.toMatchObject({ text: 'That is not for sale.' })
-  heroOf(ann).bag.push({ item: 'jelly', count: 7 })
+  match.room.call(() => heroOf(ann).bag.push({ item: 'jelly', count: 7 }))
   expect(await ann.request('sellLoot')).toEqual({ earned: 21 })
   expect(await buy('sword')).toEqual({ paid: 20 })
   expect(heroOf(ann).gold).toBe(1)
@@ -49,7 +49,7 @@ test('the shop buys loot and sells a sword, and says why it refuses', async () =
 test('a potion heals before the server knows of it', async () => {
   const { match, ann, heroOf, put } = await twoHeroes({ rttMs: 200 })
   put(ann, MEADOW)
-  heroOf(ann).health = 5
+  match.room.call(() => (heroOf(ann).health = 5))
   await match.run(500)
   ann.press('drink')
   await match.run(70)
@@ -87,8 +87,10 @@ test('only those who see a hero get what it says', async () => {
 test('a hero who falls wakes in the village, with its bag and half of its gold', async () => {
   const { match, ann, heroOf, put, terrain } = await twoHeroes()
   put(ann, WOODS)
-  heroOf(ann).gold = 30
-  hatch(match.room, { kind: 'golem', home: WOODS })
+  match.room.call(() => {
+    heroOf(ann).gold = 30
+    hatch(match.room, { kind: 'golem', home: WOODS })
+  })
   await match.until(() => terrain.isInVillage(heroOf(ann)))
   await match.run(500)
   expect(ann.own('hero')).toMatchObject({ gold: 15, health: fullHealth(1), bag: [{ item: 'potion', count: 2 }] })
@@ -97,8 +99,10 @@ test('a hero who falls wakes in the village, with its bag and half of its gold',
 test('a hero who defeats the golem wins the crown, and all players learn it', async () => {
   const { match, ann, bob, heroOf, put } = await twoHeroes()
   put(ann, WOODS)
-  hatch(match.room, { kind: 'golem', home: WOODS })
-  match.room.world.monster.at(0).health = 1
+  match.room.call(() => {
+    hatch(match.room, { kind: 'golem', home: WOODS })
+    match.room.world.monster.at(0).health = 1
+  })
   await match.until(() => heroOf(ann).hasCrown)
   await match.run(500)
   expect(bob.messages('news')).toEqual([{ line: 'Ann has won the crown back!' }])

@@ -13,13 +13,17 @@ export async function twoHeroes(network = BAD, database?: TestMatchOptions<Shape
   const match = testMatch(game, rules, { network, database })
   const ann = await match.join({ auth: 'ann', options: { name: 'Ann' } })
   const bob = await match.join({ auth: 'bob', options: { name: 'Bob' } })
-  for (const monster of [...match.room.world.monster]) match.room.despawn(monster)
+  match.room.call(() => {
+    for (const monster of [...match.room.world.monster]) match.room.despawn(monster)
+  })
   await match.run(1_000)
   function heroOf({ seat }: { seat: number }) {
     const hero = match.room.world.hero.ownedBy(seat)
     if (!hero) throw new Error(`Seat ${seat} has no hero.`)
     return hero
   }
-  const put = (player: { seat: number }, { x, y }: Point) => Object.assign(heroOf(player), { x, y }).teleported()
+  function put(player: { seat: number }, { x, y }: Point) {
+    match.room.call(() => Object.assign(heroOf(player), { x, y }).teleported())
+  }
   return { match, ann, bob, heroOf, put, terrain: terrainOf(match.room.level) }
 }

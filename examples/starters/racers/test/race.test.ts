@@ -24,7 +24,9 @@ test('who drives the last lap finishes, and the next race begins', async () => {
       return car ? { steer: steerAlong(car, 7) } : {}
     },
   })
-  for (const car of match.room.world.car) car.lap = LAPS - 2
+  match.room.call(() => {
+    for (const car of match.room.world.car) car.lap = LAPS - 2
+  })
   await match.until(() => ann.events('lap').some(({ lap }) => lap === LAPS))
   await match.run(1_000)
   expect(ann.attributes.wins).toBe(1)
@@ -36,11 +38,13 @@ test('the next race begins even if two cars finish in the same tick', async () =
   const match = testMatch(game, rules)
   await match.join()
   await match.join()
-  match.room.world.race.at(0).clock = 0
-  for (const [index, car] of [...match.room.world.car].entries()) {
-    putOnRoad(car, PIECES - 4, index === 0 ? -3 : 3)
-    car.lap = LAPS - 1
-  }
+  match.room.call(() => {
+    match.room.world.race.at(0).clock = 0
+    for (const [index, car] of [...match.room.world.car].entries()) {
+      putOnRoad(car, PIECES - 4, index === 0 ? -3 : 3)
+      car.lap = LAPS - 1
+    }
+  })
   await match.until(() => match.state('car').every(({ time }) => time > 0))
   await match.until(() => match.state('race')[0]?.clock === 0)
 })
@@ -58,10 +62,12 @@ test('a car that is hit at its tail spins round, on every screen', async () => {
   const match = testMatch(game, rules, { network: { rttMs: 100 } })
   const players = [await match.join(), await match.join()]
   const [hit, hitter] = [match.room.world.car.at(0), match.room.world.car.at(1)]
-  match.room.world.race.at(0).clock = 0
-  putOnRoad(hit, 4, 0)
-  Object.assign(hit, { angle: 0 })
-  Object.assign(hitter, { x: hit.x - 1.3, y: hit.y - 4, angle: Math.PI / 2, vy: 25 })
+  match.room.call(() => {
+    match.room.world.race.at(0).clock = 0
+    putOnRoad(hit, 4, 0)
+    Object.assign(hit, { angle: 0 })
+    Object.assign(hitter, { x: hit.x - 1.3, y: hit.y - 4, angle: Math.PI / 2, vy: 25 })
+  })
   const { id } = hit
   await match.run(400)
   for (const seen of [match, ...players]) {
@@ -75,11 +81,13 @@ test('a car knocks cones over, and they stand again in the next race', async () 
   const match = testMatch(game, rules)
   await match.join()
   const standing = match.state('cone').map(({ x, y, fallen }) => ({ x, y, fallen }))
-  match.room.world.race.at(0).clock = 0
-  for (const { piece, side } of cones.slice(0, 1)) putOnRoad(match.room.world.car.at(0), piece - 2, side)
+  match.room.call(() => {
+    match.room.world.race.at(0).clock = 0
+    for (const { piece, side } of cones.slice(0, 1)) putOnRoad(match.room.world.car.at(0), piece - 2, side)
+  })
   await match.run(2_000)
   expect(match.state('cone')[0]?.fallen).toBe(true)
-  match.room.world.race.at(0).next = 0.02
+  match.room.call(() => (match.room.world.race.at(0).next = 0.02))
   await match.run(500)
   expect(match.state('cone')).toMatchObject(standing)
 })

@@ -16,7 +16,7 @@ async function duel(network: TestNetwork = { rttMs: 100 }) {
     return soldier
   }
   async function put(player: { seat: number }, place: Place) {
-    Object.assign(soldierOf(player), place, { shield: 0 }).teleported()
+    match.room.call(() => Object.assign(soldierOf(player), place, { shield: 0 }).teleported())
     await match.run(600)
   }
   /** Aims at a point of Bob as Ann's screen shows him, `below` his eyes. */
@@ -61,7 +61,7 @@ test('shots pass through teammates, and stop at walls', async () => {
 
 test('a shield protects a soldier until it ends', async () => {
   const { match, bob, soldierOf, shoot } = await duel()
-  soldierOf(bob).shield = 1
+  match.room.call(() => (soldierOf(bob).shield = 1))
   await shoot(0)
   expect(soldierOf(bob).health).toBe(100)
   await match.run(1_000)
@@ -101,7 +101,7 @@ test('a rocket jump begins before the server knows of it, and is higher than the
 
 test('a soldier that dies by its own rocket stops without a correction', async () => {
   const { match, ann, soldierOf } = await duel({ rttMs: 100 })
-  soldierOf(ann).health = 1
+  match.room.call(() => (soldierOf(ann).health = 1))
   ann.hold({ move: { x: 1, y: 0 } })
   await match.run(300)
   const { ownCorrections } = ann.room.stats
@@ -128,7 +128,7 @@ test('a kill scores, the victim watches it through the eyes of the killer, and s
 
 test('the last kill wins the round, and the next one begins without points', async () => {
   const { match, ann, shoot } = await duel()
-  match.room.setAttributes({ blue: KILLS_TO_WIN - 1 })
+  match.room.call(() => match.room.setAttributes({ blue: KILLS_TO_WIN - 1 }))
   await shoot(0)
   await shoot(0)
   expect(ann.room.attributes.winner).toBe('blue')
