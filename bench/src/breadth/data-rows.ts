@@ -101,7 +101,9 @@ export const DATA_ROWS: readonly Row[] = [
       const { match } = await chat(16)
       return timed(async () => {
         for (let tick = 0; tick < 50; tick++) {
-          for (let n = 0; n < count / 50; n++) match.room.broadcast('said', { line: `line ${n} of a chat` })
+          match.room.call(() => {
+            for (let n = 0; n < count / 50; n++) match.room.broadcast('said', { line: `line ${n} of a chat` })
+          })
           await match.run(17)
         }
       })

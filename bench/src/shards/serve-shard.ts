@@ -61,7 +61,10 @@ export async function serveShard<S extends Shape>(
   let reporting: NodeJS.Timeout | undefined
   const answers: ProgramOptions<S>['questions'] = {
     create: async ({ cluster }, id) => (await cluster?.create({ id }))?.kind,
-    close: ({ rooms }, id) => rooms.get(id)?.close(),
+    close({ rooms }, id) {
+      const room = rooms.get(id)
+      room?.call(() => room.close())
+    },
     endProven: ({ cluster }, shardId) => cluster?.endProven(shardId),
     async move({ cluster }, room, to) {
       const fromMs = machineMs()
