@@ -205,7 +205,7 @@ describe('a press', () => {
     const rules = {
       rests: false,
       onJoin: (room, { seat }) => ['hero', 'pet'].map((type) => room.spawn(type, { owner: seat })).length,
-      commands: { deliver: (room, { to, item }) => deliver(item, () => room.call(() => room.find(to).items++), room) },
+      commands: { deliver: (room, { to, item }) => deliver(item, () => room.find(to).items++, room) },
     }
     return scriptedMatch(game, rules, script, { server })
   }
@@ -230,8 +230,8 @@ describe('a press', () => {
     expect(match.match.tick - match.world.hero.at(0).age).toBe(lag)
   })
 
-  it('is dropped if its `async` command throws before it awaits', async () => {
-    const deliver = async (item, give) => (item === 9 ? mistake() : give())
+  it('is dropped if its `async` command writes before it returns', async () => {
+    const deliver = (item, give) => (item === 9 ? (async () => give())() : give())
     const match = await shop({ deliver, script: buying({ 1: 1, 3: 9, 5: 2 }) })
     await match.until(40)
     expect([stateOf(match), failures(match)]).toEqual([ONE_OF_THREE_DROPPED, ['rules.commands.deliver']])
@@ -241,7 +241,7 @@ describe('a press', () => {
     let hasPress = false
     async function deliver(_item, give) {
       await undefined
-      give()
+      return give
     }
     const inPet = (ctx) => hasPress && !ctx.predicting && ctx.command('deliver', { item: 9 })
     const inStep = ({ buy }) => {
@@ -330,7 +330,7 @@ describe('monsters', () => {
   const ages = (one) => ++one.age && one.isBad && mistake()
 
   it('that always throw are tried after 1, 2, 4 and more ticks, and run again once they can', async () => {
-    const { match, until, rerunTicks, ages: all } = await horde({ step: ages }, [1, 0])
+    const { match, room, until, rerunTicks, ages: all } = await horde({ step: ages }, [1, 0])
     await until(40)
     expect([rerunTicks(), all()]).toEqual([
       [0, 1, 3, 7, 15, 31],
