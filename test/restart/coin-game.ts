@@ -73,13 +73,8 @@ export function coinRules(
         const outcome =
           room.id === TOWN && room.random() < 0.5 ? useGround(room, player, character) : trade(room, player, character)
         onAct?.(room, String(player.identity), act)
-        const answer = { outcome: OUTCOMES.indexOf(outcome) }
-        return isDurable
-          ? room.save().then(
-              () => answer,
-              () => ({ outcome: OUTCOMES.indexOf('refusals') }),
-            )
-          : answer
+        if (isDurable) void room.save()
+        return { outcome: OUTCOMES.indexOf(outcome) }
       },
       travel: (room, player, { to }) => void room.travel(player, { room: ROOMS[to] ?? TOWN }),
     },

@@ -5,6 +5,7 @@ import { EffectIds } from '../../server/src/room/effects/effect-ids.ts'
 import { SideEffectQueue } from '../../server/src/room/effects/side-effect-queue.ts'
 import { RoomClosePolicy } from '../../server/src/room/lifecycle/room-close-policy.ts'
 import { expectFound } from './finding-bugs.ts'
+import { closeRoom } from './src/game/feature-context.ts'
 import { PayoutLedger } from './src/play/payout-ledger.ts'
 import { runSimulation } from './src/run.ts'
 import { replacing, type SeededBug } from './src/seeded-bug.ts'
@@ -93,7 +94,7 @@ describe('the simulation of recovery', () => {
     const { violations, payouts } = await runSimulation({
       ...{ seed: 1, shards: 3, minutes: 0.3, faults: [], features: PAYING.features },
       script({ time, machines, play: { stage } }) {
-        time.at(6_000, () => stage.roomOf('match-1')?.close())
+        time.at(6_000, () => closeRoom(stage, 'match-1'))
         stage.failures.onPayout = (index) => {
           stage.failures.onPayout = () => {}
           time.at(time.now() + 300, () => machines[index]?.crash('crashes'))

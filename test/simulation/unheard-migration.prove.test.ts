@@ -1,5 +1,6 @@
 /** A match migrates and ends, while its old owner hears no answer, and so keeps its copy. */
 import { expect, it } from 'vitest'
+import { closeRoom } from './src/game/feature-context.ts'
 import type { Machine } from './src/machine.ts'
 import { type RunSettings, runSimulation } from './src/run.ts'
 
@@ -34,7 +35,7 @@ it.each([
       moveTo(target)
       when(isStopped, () => {
         network.loss = (from, to, lane) => (from === target && to === source && lane === 'datagram' ? 1 : undefined)
-        network.after(400, () => stage.roomOf(ROOM)?.close())
+        network.after(400, () => closeRoom(stage, ROOM))
         when(hasEnded, () => network.after(10, () => crash(target)))
       })
     }

@@ -2,6 +2,7 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import { HostedRooms } from '../../server/src/cluster/hosting/hosted-rooms.ts'
 import { StoredRoomRecovery } from '../../server/src/journal/stored-room-recovery.ts'
+import { closeRoom } from './src/game/feature-context.ts'
 import { type RunSettings, runSimulation } from './src/run.ts'
 
 const ROOM = 'match-1'
@@ -63,7 +64,7 @@ it.each([
     const lobby = findOwner()?.process?.node.lobby
     if (lobby !== undefined) vi.spyOn(lobby, 'put').mockReturnValue()
     if (how === 'its next coordinator has just joined') heir?.crash('stops')
-    when(isRemoved, () => stage.roomOf(ROOM)?.close())
+    when(isRemoved, () => closeRoom(stage, ROOM))
     when(isStopped, () => when(isRunning, () => network.after(200, crash)))
   }
   const features = ['shared-disk'] as const

@@ -7,7 +7,7 @@
  * 2. The bank stays away for up to half an hour, while each player orders a sword and leaves.
  */
 import type { SeededRandom } from '@tickmesh/shared'
-import type { FeatureContext } from './game/feature-context.ts'
+import { closeRoom, type FeatureContext } from './game/feature-context.ts'
 import { comesTrue, passUntil } from './pass-time.ts'
 import type { ExternalService } from './play/external-service.ts'
 import type { ServerHome } from './play/gameplay-api.ts'
@@ -82,7 +82,7 @@ async function crashByEffect(
   }
   // Only servers with `keepMatches` note what has crashed them, so only they can park an effect of a running match.
   if (random.next() < 0.5 && matches.keepsMatches) page.player.goTo(page.room.id)
-  else stage.roomOf(page.room.id)?.close()
+  else closeRoom(stage, page.room.id)
   for (const { id, room } of stage.pages()) if (room.id === page.room.id) stage.dismissed.add(id)
 
   const findParked = () => database.outbox.find(({ state, data }) => state === 'parked' && isPoison(Number(data)))

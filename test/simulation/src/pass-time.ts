@@ -1,3 +1,4 @@
+import type { TickTimer } from '@tickmesh/server/host'
 import type { VirtualScheduler } from '@tickmesh/shared/internal'
 
 /** Virtual time advances in steps of 5 ms. Between two steps, the callbacks of resolved promises run. */
@@ -28,4 +29,9 @@ export async function comesTrue(
     await passUntil(time, time.now() + lookMs)
   }
   return true
+}
+
+/** Waits on a server's timer. In a process that has died, it never resolves. */
+export function sleep(timer: TickTimer, ms: number): Promise<void> {
+  return new Promise((resolve) => timer.wakeAt(timer.nowMs() + ms, resolve))
 }

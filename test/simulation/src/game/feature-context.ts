@@ -40,3 +40,9 @@ export interface FeatureContext extends PageGround {
 export function isSmooth({ isGentle }: FeatureContext, { match }: ClientSession): boolean {
   return isGentle && match !== undefined && match.over === undefined && match.continued.failover === 0
 }
+
+/** Closes the room from outside its rules, if it runs. */
+export function closeRoom(stage: FeatureContext, id: string): void {
+  const room = stage.roomOf(id)
+  room?.call(() => room.close())
+}

@@ -1,5 +1,5 @@
 /** What a feature adds to the simulated game, and how the additions of all features become one game. */
-import type { LogLine, Rules } from '@tickmesh/server'
+import type { LogLine, Player, Room, Rules } from '@tickmesh/server'
 import type { StepContext, ViewOf } from '@tickmesh/shared'
 import type { InputView } from '../../../../shared/src/game/inferred-types.ts'
 import type { TrialServers } from '../bank-trials.ts'
@@ -15,6 +15,8 @@ export interface Feature {
   rules?(
     shard: HostGround,
   ): Partial<Omit<Rules<Sim>, 'commands'>> & { readonly commands?: Partial<Rules<Sim>['commands']> }
+  /** Makes a call of these hooks `async`, by returning a promise. The hooks of all features then run after it. */
+  waits?(shard: HostGround): Waits
   /** Further options of a shard's host. */
   host?(shard: HostGround): Partial<HostGround['options']>
   /** Events that the feature causes on purpose. Any other error in a shard's log is a violation. */
@@ -45,6 +47,11 @@ export interface Feature {
 
 export type MakeFeature = (stage: FeatureContext) => Feature
 
+interface Waits {
+  onCreate(room: Room<Sim>): Promise<void> | undefined
+  onJoin(room: Room<Sim>, player: Player<Sim>): Promise<void> | undefined
+}
+
 type Steps = {
   readonly [Name in keyof Sim['entities'] & string]?: {
     step(entity: ViewOf<Sim, Name>, input: InputView<Sim['inputs']>, ctx: StepContext<Sim>): void
@@ -58,8 +65,6 @@ export function merge(parts: readonly unknown[]): unknown {
     if (typeof first === 'function' && typeof next === 'function')
       return (...given: unknown[]) => {
         const result: unknown = first(...given)
-        // If `next` throws, no one else gets the promise.
-        if (result instanceof Promise) result.catch(() => {})
         return next(...given) ?? result
       }
     if (Array.isArray(first) && Array.isArray(next)) return first.concat(next)
@@ -67,6 +72,22 @@ export function merge(parts: readonly unknown[]): unknown {
     const [a, b] = [first, next] as Record<string, unknown>[]
     return Object.fromEntries(Object.keys({ ...a, ...b }).map((name) => [name, merge([a?.[name], b?.[name]])]))
   }, undefined)
+}
+
+/** Merges the rules of all features. */
+export function rulesOf(features: readonly Feature[], shard: HostGround): Rules<Sim> {
+  const rules = merge(features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
+  const waits = merge(features.map((feature) => feature.waits?.(shard))) as Waits | undefined
+  if (waits === undefined) return rules
+  return {
+    ...rules,
+    onCreate: (room) => after(waits.onCreate(room), () => void rules.onCreate?.(room)),
+    onJoin: (room, player) => after(waits.onJoin(room, player), () => void rules.onJoin?.(room, player)),
+  }
+}
+
+function after(wait: Promise<void> | undefined, write: () => undefined) {
+  return wait === undefined ? write() : wait.then(() => write)
 }
 
 /** Describes a difference, or returns nothing. */

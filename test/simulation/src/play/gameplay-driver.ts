@@ -9,7 +9,7 @@ import { CoinCensus } from '../../../restart/coin-census.ts'
 import { ROOMS, TOWN } from '../../../restart/coin-game.ts'
 import { DiskTrouble } from '../disk-trouble.ts'
 import { type BuildName, FULL_BUILD } from '../game/builds.ts'
-import { type Feature, merge } from '../game/feature.ts'
+import { type Feature, rulesOf } from '../game/feature.ts'
 import type { FeatureName } from '../game/feature-names.ts'
 import { isRanked } from '../game/features/ranked.ts'
 import { makeGame, PARTS } from '../game/game.ts'
@@ -145,7 +145,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
       Object.assign(options, { saves, authenticate: ({ auth }: { readonly auth: unknown }) => auth })
     }
     if (shard.keeperFor !== undefined) options.keeper = shard.keeperFor(options.saves)
-    const rules = merge(this.stage.features.map((feature) => feature.rules?.(shard))) as Rules<Sim>
+    const rules = rulesOf(this.stage.features, shard)
     const effects = rules.effects && this.#parked.watch(rules.effects, machine)
     this.#rules = { ...rules, ...(effects && { effects }) }
     const host = new RoomHost<Sim>(this.gameOf(machine.build), this.#rules, options)

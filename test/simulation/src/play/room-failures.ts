@@ -30,8 +30,6 @@ export class RoomFailures {
   readonly stumbling = new Set<string>()
   /** The players whose `onLeave` has thrown, and the keys of the matches whose `onDispose` has. */
   readonly unpaid = new Set<string>()
-  /** The players whose `onJoin` has thrown after an `await`. They get `onLeave` if an earlier stretch has committed. */
-  readonly turnedAway = new Set<string>()
   /** Clients and standbys run steps, too. This is set only during the tick of an owner. */
   inStep: InStep | undefined
   /** The keys of the matches that a server has finished without a room. */

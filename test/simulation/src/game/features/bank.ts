@@ -14,6 +14,7 @@ import type { Player, Room } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
 import { ROOMS, TOWN } from '../../../../restart/coin-game.ts'
 import { runBankTrials, type TrialBank } from '../../bank-trials.ts'
+import { sleep } from '../../pass-time.ts'
 import { matchKey } from '../../play/excuses.ts'
 import { ExternalService } from '../../play/external-service.ts'
 import type { HostGround, KeptRoom } from '../../play/gameplay-api.ts'
@@ -33,7 +34,7 @@ const BANK_MS = 400
 /** A cave's first player is waiting by then, and so joins in its first tick. */
 const CREATE_MS = 200
 const AWAIT_MS = 150
-const SHARES = { asyncHook: 0.3, rejects: 0.15 } as const
+const SHARES = { asyncHook: 0.3, rejects: 0.08 } as const
 /** How often a tick throws at each of these moments. */
 const THROW_SHARES = { firstTick: 0.2, toll: 0.1, asyncHook: 0.1, keyedCall: 0.02, answer: 0.05 } as const
 const THROW_WITHIN_MS = 120
@@ -44,6 +45,8 @@ interface Bank extends TrialBank {
   readonly statements: ExternalService
   readonly cores: WeakMap<object, KeptRoom>
   readonly counts: TrialBank['counts'] & { keyedCalls: number }
+  /** The players whose `onJoin` has waited. They pay the fee. */
+  readonly awaited: WeakSet<object>
   mayFail(): boolean
   mayThrowSoon(room: string, moment: keyof typeof THROW_SHARES): void
 }
@@ -86,13 +89,24 @@ export const bank: MakeFeature = (stage) => {
   goAwayLater()
 
   const parts = { random, database, backend, statements, ledger, audit, cores, counts }
-  const state: Bank = { ...parts, mayFail, mayThrowSoon, poison: undefined }
+  const state: Bank = { ...parts, awaited: new WeakSet(), mayFail, mayThrowSoon, poison: undefined }
 
   return {
     began(core) {
       cores.set(core.forRules, core)
       audit.resumed(matchKey(core.id, core.match.seeds.publicSeed), core.match.tick)
     },
+    waits: ({ machine, options: { timer } }) => ({
+      onCreate: ({ id }) => (id === TOWN || isRanked(id) ? undefined : sleep(timer, CREATE_MS)),
+      onJoin({ id, tick }, player) {
+        if (tick <= 1 || isRanked(id) || random.next() >= SHARES.asyncHook) return undefined
+        state.awaited.add(player)
+        mayThrowSoon(id, 'asyncHook')
+        return sleep(timer, AWAIT_MS).then(() => {
+          if (mayFail() && random.next() < SHARES.rejects) throw failures.undone(machine, id, 'joins')
+        })
+      },
+    }),
     rules: (shard) => bankRules(stage, state, shard),
     play(page) {
       const { room, id } = page
@@ -120,7 +134,6 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
   const { random, ledger, backend, statements, cores, counts, mayFail, mayThrowSoon } = bank
   const character = characterOf(machine.build)
   const runningKeys = new Set<string>()
-  const sleep = (ms: number) => new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + ms, resolve))
 
   function pay(room: Room<Sim>, player: Player<Sim>, kind: Transfer['kind']): void {
     const core = cores.get(room)
@@ -138,32 +151,20 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     room.effect('statement', account, { key: account })
   }
 
-  /** A hook that pays before it lingers must wait for its save. Some hooks reject at their end. */
-  async function payAndLinger(room: Room<Sim>, player: Player<Sim>, kind: 'fee' | 'deposit'): Promise<void> {
-    const paysFirst = kind === 'deposit' || random.next() < 0.5
-    mayThrowSoon(room.id, 'asyncHook')
-    if (paysFirst) pay(room, player, kind)
-    // The save fails if the room moves or is lost.
-    if (paysFirst) await room.save().catch(() => {})
-    await sleep(AWAIT_MS)
-    if (!paysFirst && !player.hasLeft) pay(room, player, kind)
-    if (!mayFail() || random.next() >= SHARES.rejects) return
-    if (kind === 'fee') failures.turnedAway.add(player.id)
-    throw failures.undone(machine, room.id, kind === 'fee' ? 'joins' : 'leaves')
-  }
-
   return {
-    onCreate: ({ id }) => (id === TOWN || isRanked(id) ? undefined : sleep(CREATE_MS)),
     onJoin(room, player) {
-      if (room.tick <= 1) return mayThrowSoon(room.id, 'firstTick')
-      if (random.next() >= SHARES.asyncHook || isRanked(room.id)) return
-      return payAndLinger(room, player, 'fee')
+      if (room.tick <= 1) mayThrowSoon(room.id, 'firstTick')
+      if (!bank.awaited.has(player)) return
+      pay(room, player, 'fee')
+      mayThrowSoon(room.id, 'asyncHook')
+      if (mayFail() && random.next() < SHARES.rejects) throw failures.undone(machine, room.id, 'joins')
     },
-    onLeave(room, player) {
-      return (random.next() < SHARES.asyncHook ? payAndLinger : pay)(room, player, 'deposit')
-    },
+    onLeave: (room, player) => pay(room, player, 'deposit'),
     messages: {
-      buy: (room, player) => pay(room, player, 'order'),
+      buy(room, player) {
+        if (random.next() >= SHARES.asyncHook) return pay(room, player, 'order')
+        return sleep(timer, AWAIT_MS).then(() => () => void (player.hasLeft || pay(room, player, 'order')))
+      },
       ferry(room, player, { to }) {
         if (!room.travel(player, { room: ROOMS[to] ?? TOWN, noRefund: true })) return
         pay(room, player, 'toll')

@@ -47,8 +47,7 @@ export const core: MakeFeature = (stage) => ({
       if (code === 'REPLACED' || code === 'ROOM_LOST' || (code === 'ROOM_CLOSED' && room.ranked !== undefined))
         stage.dismissed.add(id)
       if (code === 'INTERNAL' && stage.failures.keepsFailing(room.id)) stage.dismissed.add(id)
-      else if (code === 'INTERNAL' && !stage.failures.turnedAway.has(id))
-        stage.accuse('match ended without failing', room.id)
+      else if (code === 'INTERNAL') stage.accuse('match ended without failing', room.id)
       if (code === 'TRAVEL') stage.sentOn.add(id)
     },
     onTick: (room) => onTick(room.id),

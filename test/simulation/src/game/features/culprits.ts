@@ -11,6 +11,7 @@
  */
 import type { Room } from '@tickmesh/server'
 import { NetError, type SeededRandom } from '@tickmesh/shared'
+import { sleep } from '../../pass-time.ts'
 import type { HostGround } from '../../play/gameplay-api.ts'
 import type { ThrowPlace } from '../../play/room-failures.ts'
 import { crimesOfRules, crimesOfStep, tracesIn } from '../crimes.ts'
@@ -58,6 +59,8 @@ export const culprits: MakeFeature = (stage) => {
         },
       },
     },
+    // An `async` function that throws returns a promise, so the server reports its writes instead of its error.
+    expects: (line) => /messages\.haggle .*changed the room and returned a promise/s.test(JSON.stringify(line)),
     rules: (shard) => buggyRules(stage, random, counts, shard),
     play(page) {
       const { room } = page
@@ -136,8 +139,9 @@ function buggyRules(
     messages: {
       cheat: (room) => fail(room, 'messages'),
       async haggle(room, _player, { awaits }) {
-        if (awaits) await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + AWAIT_MS, resolve))
-        return fail(room, 'messages')
+        if (!awaits) fail(room, 'messages')
+        await sleep(timer, AWAIT_MS)
+        return () => fail(room, 'messages')
       },
     },
     timers: {

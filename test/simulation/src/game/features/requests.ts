@@ -1,5 +1,6 @@
 /** Players send numbered requests, whose handler waits before it changes the world and answers. */
 import { NetError } from '@tickmesh/shared'
+import { sleep } from '../../pass-time.ts'
 import type { MakeFeature } from '../feature.ts'
 import { isSmooth } from '../feature-context.ts'
 
@@ -12,12 +13,14 @@ export const requests: MakeFeature = (stage) => {
     rules: ({ options: { timer } }) => ({
       messages: {
         async ask(room, player, { number }) {
-          await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs() + HANDLER_MS, resolve))
-          const hero = player.hasLeft ? undefined : room.world.hero.ownedBy(player.seat)
-          if (hero?.alive !== true) return { number: 0 }
-          if (hero.asked === number) stage.accuse('request ran twice', `${room.id} ${player.id}: ${number}`)
-          hero.asked = number
-          return { number }
+          await sleep(timer, HANDLER_MS)
+          return () => {
+            const hero = player.hasLeft ? undefined : room.world.hero.ownedBy(player.seat)
+            if (hero?.alive !== true) return { number: 0 }
+            if (hero.asked === number) stage.accuse('request ran twice', `${room.id} ${player.id}: ${number}`)
+            hero.asked = number
+            return { number }
+          }
         },
       },
     }),

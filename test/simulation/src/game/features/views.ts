@@ -50,7 +50,6 @@ export const views: MakeFeature = (stage) => {
         },
       },
       messages: {
-        // The bank's `onJoin` and `onLeave` await, so they must not change a persistent world.
         confide({ state: { players, lines }, players: seated }, player, { number }) {
           const index = indexOf(player)
           const secret = stage.twin.secret(number, index)
