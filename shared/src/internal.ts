@@ -308,7 +308,7 @@ export { earlierStateOf, packDowngrade } from './upgrade/downgrade.ts'
 export { gameFromDescription } from './upgrade/game-from-schema.ts'
 export { MAX_ASIDE_BYTES, type OrphanedData, packOrphanedData, unpackOrphanedData } from './upgrade/orphaned-data.ts'
 export { incompatibilityOf, plainOf, readRaw } from './upgrade/raw-field-value.ts'
-export { type ConversionOutcome, SchemaConversion } from './upgrade/schema-conversion.ts'
+export { type ConversionOutcome, type EvictedSeats, SchemaConversion } from './upgrade/schema-conversion.ts'
 export {
   type AttributeKind,
   attributeKindOf,

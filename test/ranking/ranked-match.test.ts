@@ -74,6 +74,14 @@ it.each([
   expect(await trends()).toEqual([1, -1])
 })
 
+it('a player who is erased during its match loses it, and gets no rating', async () => {
+  const { match, join, trends } = start(DUEL)
+  for (const name of DUEL.flat()) await join(name)
+  match.database.ask('deleteAccount', { account: 'bob' }, () => {})
+  await match.run(1_000)
+  expect(await trends()).toEqual([1, undefined])
+})
+
 it('a second win against the same player brings less', async () => {
   async function win({ match, join, skills }: ReturnType<typeof start>): Promise<number> {
     for (const name of DUEL.flat()) await join(name)

@@ -11,8 +11,7 @@ export const KINDS = {
 }
 
 export const bag = defineCharacter({ initial: { gold: 100 } })
-export const give = (player, gold) =>
-  void room.call(() => bag.change(player, (own) => Object.assign(own, { gold: own.gold + gold })))
+export const give = (player, gold) => void bag.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
 const gold = int(0, 999)
 
 /** In the room "den", `onLeave` banks a player's bag, and `onDispose` banks the `prize`. `more` replaces rules. */
@@ -64,7 +63,7 @@ export function goldGame(more = {}, prize = 0) {
     messages: {
       sell(room, player) {
         add(room, player, -10)
-        room.call(() => room.effect('deposit', 10))
+        room.effect('deposit', 10)
         Object.assign(bugs, bugs.afterSale, { afterSale: undefined })
       },
       pay(room, player) {
@@ -75,7 +74,7 @@ export function goldGame(more = {}, prize = 0) {
         room.setAttributes({ chest: room.attributes.chest + 1 })
       },
       look: (_room, player) => ({ gold: bag.of(player).gold }),
-      win: (room) => room.call(() => room.close()),
+      win: (room) => room.close(),
     },
     onLeave(room, player) {
       if (!note('onLeave', room)) return

@@ -29,8 +29,8 @@ describe.each(Object.entries(KINDS))('with %s', (kind, rules) => {
     bugs.bankIsDown = true
     await ann.ask('sell')
     await rig.finish(host.rooms.get('den').save())
-    await ann.ask('sell')
-    bugs.tick = ALWAYS
+    bugs.afterSale = { tick: ALWAYS }
+    ann.begin('sell')
     await rig.run(300)
     bugs.bankIsDown = false
     await rig.run(5_000)
@@ -114,9 +114,9 @@ it('a revert also drops what an async onLeave queues later', async () => {
 })
 
 it.each([
-  ['saves nothing', { character: undefined }],
-  ['has no unsaved change', KINDS['saved fields']],
-])('a room that %s still runs the effects of onLeave after a throw', async (_, more) => {
+  ['run if the room saves nothing', { character: undefined }, 7],
+  ['are dropped if the room reverts to its last save', KINDS['saved fields'], 0],
+])('after a throw, the effects of onLeave %s', async (_, more, paid) => {
   const rules = { ...more, onLeave: (room) => room.effect('deposit', 7) }
   const { rig, bugs, start, enter, banked } = goldRig({ host: { keepsMatches: false }, rules })
   start(NO_RETRIES)
@@ -124,7 +124,7 @@ it.each([
   await rig.run(3_000)
   bugs.tick = ALWAYS
   await rig.run(500)
-  expect(banked()).toBe(7)
+  expect(banked()).toBe(paid)
 })
 
 it('a player whose async onJoin has finished gets onLeave, even if the room closes before the next tick', async () => {

@@ -134,7 +134,7 @@ describe('a chest in the `opaque` state of a persistent world pays once', () => 
     isOpening = true
     if (isCut) rig.outage('lost', /./, first)
     await rig.run(600)
-    expect(banked()).toBe(10)
+    expect(banked()).toBe(isCut ? 0 : 10)
     first.kill()
     void ann.leave()
     bugs.drift = drift
@@ -251,13 +251,17 @@ describe('a persistent world with `opaque`', () => {
     return { ...gold, game, two, line, faults, first, ann, room, restart, audit }
   }
 
-  it.each([1, 300_000])('of %i bytes keeps what was answered, and waits for no database', LONG, async (bytes) => {
-    const { rig, ann, banked, audit } = await playing({ bytes })
-    for (const what of ['sell', 'stash', 'stash']) await ann.ask(what)
-    await rig.run(500)
-    expect(banked()).toBe(10)
-    expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[88, 2, 10], false])
-  })
+  it.each([1, 300_000])(
+    'of %i bytes keeps what was answered without the database, and pays with its save',
+    LONG,
+    async (bytes) => {
+      const { rig, ann, banked, audit } = await playing({ bytes })
+      for (const what of ['sell', 'stash', 'stash']) await ann.ask(what)
+      await rig.run(500)
+      expect(banked()).toBe(0)
+      expect([await audit(), rig.events().includes('match-not-saved')]).toEqual([[88, 2, 10], false])
+    },
+  )
 
   it.each([1, 300_000])('of %i bytes resumes with the state of its last tick', LONG, async (bytes) => {
     const { rig, ann, restart } = await playing({ bytes })

@@ -52,7 +52,8 @@ describe('a single server', () => {
       old.kill()
       drift.by = by
       rig.start(version)
-      await rig.run(3_000)
+      // The outbox repeats the effect when the lease of the dead process has expired.
+      await rig.run(saves ? 21_000 : 3_000)
       expect([ann.open, givenUp(rig.lines), drift.payments]).toEqual([resumes, [], 2])
     },
   )
@@ -230,7 +231,7 @@ describe('shards', () => {
   const blamedTwice = () => ({ crashes: 2, room: 'lake', suspect: 'lake' })
 
   it('a shard takes no copy of the room that crashed it twice, but runs its pending effects', async () => {
-    const version = drifting()
+    const version = drifting({ saves: false })
     const { heir, lines, rig } = await failOver(version, { found: blamedTwice })
     rig.run(4_000)
     expect([heir, givenUp(lines), version.drift.payments]).toEqual([undefined, [], 2])

@@ -230,13 +230,13 @@ it.each<[string, (saved: Content) => Partial<Content>]>([
   expect(coinsIn(room())).toEqual([3])
 })
 
-it('a world with megabytes of pending effects is saved together with its character', { tags: ['long'] }, async () => {
+it('megabytes of effects go into the outbox with a save, and not into the world', { tags: ['long'] }, async () => {
   const { lab, room, watch } = await withCoin({ effects: { note: () => new Promise(() => {}) } })
   for (let n = 0; n < 80; n++) room().effect('note', Array(20).fill('x'.repeat(3_000)))
   const saved = room().save()
   await lab.run(300)
   await saved
-  expect([watch.gold, watch.rows.get('room:town:main')?.version]).toEqual([7, 3])
+  expect([watch.gold, watch.rows.get('room:town:main')?.version]).toEqual([7, 2])
 })
 
 it('a world that has run for a year is played as on its first day, and the log warns of its age', async () => {

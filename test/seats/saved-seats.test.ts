@@ -1,5 +1,6 @@
 import { encodeControl, runToCompletion, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
-import { int, ownerOnly, press } from 'tickmesh'
+import { int, ownerOnly, press, teamOnly } from 'tickmesh'
+import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { accountsFor } from '../../server/src/database/accounts.ts'
 import { makePatch } from '../../server/src/features/worlds/byte-patch.ts'
@@ -10,7 +11,7 @@ import { packNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import { worldNotesOf } from '../../server/src/room/backup/upgrade-timers-and-effects.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { purse, ResumeRig, WAYS, yardGame } from '../resume/resume-rig.ts'
-import { cardGame, cardTable } from './card-table.ts'
+import { cardGame, cardTable, endOf, PATH } from './card-table.ts'
 
 const LONG = { tags: ['long'] }
 const DAY_MS = 86_400_000
@@ -105,52 +106,92 @@ it('saved seats are converted for a new version', LONG, async () => {
   expect([again.own('card').value, again.attributes]).toEqual([12, { score: 5, isReady: true }])
 })
 
-it.each([
-  ['a lower maxPlayers', {}, { maxPlayers: 1 }, 'seat 2 is saved with it, but maxPlayers is now 1'],
-  ['characters', { character: purse }, {}, 'seat 1 is saved with it, but a game with characters keeps no seats'],
-])('a version with %s refuses the world until its seats have ended', LONG, async (_, rules, changes, cause) => {
-  const { database } = await sleepingTable()
-  const next = (seed) => cardTable({ lasting: true, ...rules }, { database, seed }, cardGame(changes))
-  const refusing = next(2)
-  await expect(refusing.sit('ann')).rejects.toMatchObject({
-    code: 'JOIN_REFUSED',
-    text: expect.stringContaining(cause),
-  })
-  await refusing.match.run(5_000)
-  const earlier = cardTable({ lasting: true }, { database, seed: 3 })
-  await earlier.sit('ann')
-  earlier.match.room.close()
-  await earlier.match.run(3_000)
-  expect([refusing.calls, earlier.calls]).toEqual([[], ['back 1', 'leave 1', 'leave 2']])
-  expect((await next(4).sit('ann')).seat).toBe(1)
-})
+describe('a saved seat that does not fit the new version', () => {
+  const card = (value: object, more = {}) => ({ entities: { card: { fields: { value }, ...more } } })
+  const BOB = 'bob 2 team 2'
 
-it.each([
-  ['a lower maxPlayers', {}, { maxPlayers: 1 }],
-  ['characters', { character: purse }, {}],
-])('expired seats keep a version with %s out only if it has an onLeave to run', LONG, async (_, rules, changes) => {
-  const { database } = await sleepingTable(200_000)
-  async function wake(seed: number, afterMs: number, more: object) {
-    const { match, sit } = cardTable({ lasting: true, ...rules, ...more }, { database, seed }, cardGame(changes))
-    await match.run(afterMs)
-    const outcome = await sit('cy').then(
-      () => match.state('card').length,
-      ({ code }) => code,
-    )
-    await match.run(5_000)
-    return outcome
+  /** Ann has the card 11, and Bob the card 12 and the score 5. `left` gets what each `onLeave` sees. */
+  async function wake(changes: object, more = {}, graceMs?: number) {
+    const { database } = await sleepingTable(graceMs)
+    const left: string[] = []
+    function onLeave(room, { identity, seat, team, attributes }) {
+      const value = room.world.card.ownedBy(seat)?.value
+      left.push(`${identity.id} ${seat} team ${team} score ${attributes.score} card ${value}`)
+    }
+    const next = (seed: number) => cardTable({ lasting: true, onLeave, ...more }, { database, seed }, cardGame(changes))
+    const table = next(2)
+    if (graceMs !== undefined) await table.match.run(2 * graceMs)
+    await table.sit('ann')
+    const cards = (match = table.match) => match.state('card').map(({ owner, value }) => `${owner}: ${value}`)
+    return { ...table, left, cards, next }
   }
-  expect(await wake(2, 100_000, { onLeave: undefined })).toBe('JOIN_REFUSED')
-  expect(await wake(3, 300_000, {})).toBe('JOIN_REFUSED')
-  expect(await wake(4, 300_000, { onLeave: undefined })).toBe(1)
+
+  it('leaves once, with its attributes and entities, if maxPlayers is below it', async () => {
+    const { match, left, cards, next } = await wake({ maxPlayers: 1 })
+    expect([left, cards()]).toEqual([[`${BOB} score 5 card 12`], ['1: 11']])
+    await match.stop()
+    const later = next(3)
+    await later.sit('ann')
+    expect([left.length, cards(later.match)]).toEqual([1, ['1: 11']])
+  })
+
+  it.each([
+    ['its entities stay', { maxPlayers: 1 }, { keepEntities: true }, 'score 5 card 12', ['1: 11', '0: 12']],
+    [
+      'its entity has no room',
+      { maxPlayers: 1, ...card(int(0, 99), { max: 1 }) },
+      {},
+      'score 5 card undefined',
+      ['1: 11'],
+    ],
+    ['a value is out of range', card(int(0, 11)), {}, 'score 5 card undefined', ['1: 11']],
+  ])('leaves alone if %s', LONG, async (_, changes, rules, seen, after) => {
+    const { left, cards } = await wake(changes, rules)
+    expect([left, cards()]).toEqual([[`${BOB} ${seen}`], after])
+  })
+
+  it('leaves with its old value if an attribute has another type', LONG, async () => {
+    const { left } = await wake({ attributes: { player: { score: '' } } })
+    expect(left).toEqual(['ann 1 team 0 score 0 card 11', `${BOB} score 5 card 12`])
+  })
+
+  it('leaves if it has expired, too', LONG, async () => {
+    const { left, cards } = await wake({ maxPlayers: 1 }, {}, 200_000)
+    expect([left.sort(), cards()]).toEqual([['ann 1 team 0 score 0 card 11', `${BOB} score 5 card 12`], ['1: 11']])
+  })
+
+  it.each([2, 1])(
+    'leaves a game with characters and %i seats, and changes no saved character',
+    LONG,
+    async (maxPlayers) => {
+      const golds: number[] = []
+      function onLeave(_room, player) {
+        golds.push(purse.of(player).gold)
+        purse.change(player, (own) => void own.gold++)
+      }
+      const { match, cards } = await wake({ maxPlayers }, { character: purse, onLeave })
+      const { gold } = purse.of(match.room.players.get(1))
+      expect([golds, cards()]).toEqual([[gold, gold], ['1: 11']])
+    },
+  )
+
+  it('writes no team into the entities, and leaves even if its onLeave throws', LONG, async () => {
+    const { database } = await sleepingTable()
+    const rules = { lasting: true, onLeave: () => JSON.parse('a mistake') }
+    const game = cardGame({ maxPlayers: 1, ...card(teamOnly(int(0, 99))) })
+    const { match, sit } = cardTable(rules, { database, seed: 2 }, game)
+    await expect(sit('ann')).rejects.toThrow('onLeave')
+    await match.run(2_000)
+    expect(match.state('card')).toMatchObject([{ id: 1, owner: 1, value: 11 }])
+  })
 })
 
 it('room.close ends the seats, but a kick outlasts the sleep', LONG, async () => {
   const { match, calls, sit } = await sleepingTable()
   await sit('ann')
-  match.room.kick(match.room.players.get(2), 'Too slow.')
+  match.room.call(() => match.room.kick(match.room.players.get(2), 'Too slow.'))
   await match.run(1_000)
-  match.room.close()
+  match.room.call(() => match.room.close())
   await match.run(3_000)
   expect(calls.slice(3)).toEqual(['leave 2', 'leave 1'])
   await expect(match.join({ guest: 'bob' })).rejects.toMatchObject({ code: 'KICKED', text: 'Too slow.' })
@@ -162,7 +203,7 @@ describe.each(['move', 'failover', 'restart', 'upgrade'] as const)('after a %s',
   it('the room still sleeps with its seats', LONG, async () => {
     const rules = { character: undefined }
     const yard = new ResumeRig(WAYS[way].game, rules, { game: yardGame(), rules })
-    yard.room.setGrace('match')
+    yard.room.call(() => yard.room.setGrace('match'))
     await yard.join('ann')
     const { player } = await yard.join('bob')
     await WAYS[way].go(yard)
@@ -176,6 +217,65 @@ describe.each(['move', 'failover', 'restart', 'upgrade'] as const)('after a %s',
     yard.rig.run(1_000)
     yard.kill()
     expect([...yard.room.players.values()].map(({ identity }) => identity.id ?? identity)).toEqual(['ann', 'bob'])
+  })
+})
+
+it('an erasure disconnects a spectator of that account', LONG, async () => {
+  const lab = new Lab({
+    seed: 1,
+    game: cardGame(),
+    rules: { lasting: true, messages: { act() {} } },
+    spectators: { max: 1, minDelayMs: 0 },
+  })
+  await lab.join({ auth: 'ann', path: PATH, displayHz: 0 })
+  const bob = await lab.join({ auth: 'bob', path: PATH, displayHz: 0, spectateMs: 0 })
+  await lab.run(1_000)
+  expect(bob.open).toBe(true)
+  lab.database.ask('deleteAccount', { account: 'bob' }, () => {})
+  await lab.run(1_000)
+  expect(bob.open).toBe(false)
+})
+
+describe('an erasure in a cluster', () => {
+  const erase = ({ store }: ResumeRig, account: string) => store.ask('deleteAccount', { account }, () => {})
+  const accountsIn = ({ room }: ResumeRig) => [...room.players.values()].map(({ identity }) => identity.id ?? identity)
+
+  async function seated() {
+    const rules = { character: undefined }
+    const yard = new ResumeRig(yardGame(), rules, { game: yardGame(), rules })
+    yard.room.call(() => yard.room.setGrace('match'))
+    await yard.join('ann')
+    return { yard, bob: await yard.join('bob') }
+  }
+
+  it('reaches the shard of the room', async () => {
+    const { yard, bob } = await seated()
+    erase(yard, 'bob')
+    yard.rig.run(1_000)
+    expect([accountsIn(yard), bob.client.closed?.code]).toEqual([['ann'], 'REPLACED'])
+  })
+
+  it('reaches a room that resumes after it', LONG, async () => {
+    const { yard } = await seated()
+    const keyframe = yard.core.backup.keyframe('for-restart')
+    erase(yard, 'bob')
+    const { ask } = yard.store
+    // A save would find the erasure, too.
+    yard.store.ask = (name, given, done) => name !== 'save' && ask.call(yard.store, name, given, done)
+    yard.restart(keyframe)
+    yard.rig.run(4_000)
+    expect(accountsIn(yard)).toEqual(['ann'])
+  })
+
+  it.each(['move', 'failover'] as const)('spares an account that has come back, also after a %s', LONG, async (way) => {
+    const { yard } = await seated()
+    erase(yard, 'bob')
+    yard.rig.run(1_000)
+    await yard.join('bob')
+    await WAYS[way].go(yard)
+    erase(yard, 'cy')
+    yard.rig.run(3_000)
+    expect(accountsIn(yard)).toEqual(['ann', 'bob'])
   })
 })
 
@@ -240,15 +340,6 @@ describe('an erasure before the first save of a seat', () => {
     expect([calls, match.room.players.size]).toEqual([['join 1', 'join 2', 'leave 2'], 1])
   })
 
-  it('reaches a player whose grace period is set later', LONG, async () => {
-    const { match, calls, hasBob, erase } = await freshTable({ onCreate() {} })
-    await erase()
-    await match.run(30_000)
-    match.room.setGrace('match')
-    await match.run(12_000)
-    expect([await hasBob(), calls.at(-1)]).toEqual([false, 'leave 2'])
-  })
-
   it('lets the account come back with a new seat, until it is erased again', LONG, async () => {
     const { match, calls, sitBob, hasBob, erase } = await freshTable()
     await erase()
@@ -256,10 +347,17 @@ describe('an erasure before the first save of a seat', () => {
     await sitBob()
     await match.run(25_000)
     expect([await hasBob(), calls.at(-1)]).toEqual([true, 'join 2'])
-    await expect(erase()).rejects.toMatchObject({ code: 'NOT_READY' })
-    match.room.spawn('card', { value: 1 })
-    await match.run(12_000)
     await erase()
+    expect(await hasBob()).toBe(false)
+    await match.run(1_000)
     expect([await hasBob(), calls.at(-1)]).toEqual([false, 'leave 2'])
+  })
+
+  it('removes the player from a room that saves no seats, too', LONG, async () => {
+    const { match, calls, bob, erase } = await freshTable({ onCreate() {} })
+    const end = endOf(bob)
+    await erase()
+    await match.run(1_000)
+    expect([calls.at(-1), end.reason?.message]).toEqual(['leave 2', expect.stringContaining('deleted')])
   })
 })

@@ -109,6 +109,18 @@ export function outboxSuite(store: () => Store): void {
     expect([await ask('replaceEffects', { ids: [idOf('z')] }), await states()]).toEqual([[], []])
   })
 
+  it('the writes of a running room leave no row behind, whether they are done or replaced', async () => {
+    const { effect, add, claim, done, states, idOf } = outboxOf('transient')
+    const write = (name: string) => effect(name, { key: 'ann', isTransient: true })
+    await add(write('a'), write('b'))
+    expect(await claim()).toEqual(['b'])
+    await done('b')
+    await add(write('c'))
+    await ask('replaceEffects', { ids: [idOf('c')] })
+    await add(write('a'), write('b'), write('c'))
+    expect((await states()).sort()).toEqual(['a waiting', 'b waiting', 'c waiting'])
+  })
+
   it('a version is kept to the last digit, also for a retry, and a write that is added late replaces no newer one', async () => {
     const { effect, add, claimAll, fail, done } = outboxOf('versions')
     const versions = async () => (await claimAll()).effects.map(({ version }) => version)

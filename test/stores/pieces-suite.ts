@@ -64,8 +64,8 @@ export function piecesSuite(store: () => Store): void {
     expect([await save(), await saved('in pieces'), await ask('hasWorld', row)]).toEqual(['saved', 'rich', true])
   })
 
-  it('a world is replaced only while no room holds it, its earlier states at any time, and their chains go', async () => {
-    const { add, save, end, row } = await hold('zz erased')
+  it('a world and its earlier states are replaced even while a room holds it, and their chains go', async () => {
+    const { add, save, row } = await hold('zz erased')
     const { key } = row
     await add(ONE, ['one'])
     await save(rowOf({ chain: ONE, count: 1 }))
@@ -77,15 +77,15 @@ export function piecesSuite(store: () => Store): void {
     const before = await states()
     const content = { version: 2, data: 'anonymous' }
     const replace = () => Promise.all(before.map((state) => ask('replaceWorld', { ...state, content })))
+    const { hold: held } = row
+    const read = () => ask('readPieces', { key, hold: held, head: TWO, chain: TWO, from: 0, count: 1 })
+    expect(await read()).toEqual(['two'])
     expect([await replace(), await pieces()]).toEqual([
-      [false, true],
-      [null, 'two', 'ahead'],
-    ])
-    await end()
-    expect([await replace(), await pieces()]).toEqual([
-      [true, false],
+      [true, true],
       [null, null, 'ahead'],
     ])
+    // A room that is loading the world must not take it for damaged.
+    expect([await read(), await replace()]).toEqual([null, [false, false]])
     expect(await states()).toEqual([0, 1].map((serial) => ({ key, serial, ...content })))
   })
 

@@ -134,6 +134,7 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
   deleteAccount: [{ account: 'a554', ...silence }],
   ban: [{ subject: 'a60', ms: 1_000, reason: '' }],
   bans: [{ revision: '' }],
+  erasures: [{ accounts: ['a1', 'a2'] }],
   seeGuests: [{ guests: names('a', 800), others: names('a', 900) }],
   absentGuests: [{ after: 'a2', limit: LISTED, absentMs: 1_000 }],
   deleteGuests: [{ accounts: names('a', 1_000), absentMs: 1_000 }],

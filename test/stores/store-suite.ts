@@ -418,6 +418,14 @@ export function storeSuite(store: () => Store): void {
     expect((await ask('bans', { revision }))?.bans.map(({ subject }) => subject)).not.toContain('ever')
   })
 
+  it('an erasure changes the revision of the bans, and each server can ask whom it has hit', async () => {
+    const { revision = '' } = (await ask('bans', { revision: '' })) ?? {}
+    await ask('deleteAccount', { account: 'forgotten' })
+    expect(await ask('bans', { revision })).not.toBeNull()
+    const erasures = await ask('erasures', { accounts: ['never erased', 'forgotten'] })
+    expect(erasures).toEqual([{ account: 'forgotten', atMs: expect.any(Number), agoMs: expect.any(Number) }])
+  })
+
   it('an account is deleted only when it is free, and no old copy brings it back', async () => {
     const { run, hold, save } = await room()
     const account = await ask('logIn', { issuer: 'i', subject: 'ivy', guest: null, fresh: 'ivy' })

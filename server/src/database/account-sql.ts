@@ -1,7 +1,7 @@
 /** The SQL of logins and bans, and of an account's export and deletion. */
 import { SILENT_MS } from '../features/saves/save-lock-timeout.ts'
 import { type AccountData, type AccountOperations, type Ban, type EarlierData, NOTED } from '../store/store-api.ts'
-import { hashOf } from './erasure-sql.ts'
+import { ERASURES_OF_SAVE, hashOf } from './erasure-sql.ts'
 import { GUESTS, keepHoldsOf } from './guest-sql.ts'
 import { disownEffects } from './outbox-sql.ts'
 import { deleteBlameOf } from './row-blame-sql.ts'
@@ -23,6 +23,9 @@ const WANTED = `COALESCE((SELECT ${NOTED_GUEST} ${NOTE}), :guest, :fresh)`
  */
 export const ISSUERS = `WITH RECURSIVE seen (name) AS (SELECT MIN(issuer) FROM tickmesh_logins UNION ALL
   SELECT (SELECT MIN(issuer) FROM tickmesh_logins WHERE issuer > name) FROM seen WHERE name IS NOT NULL)`
+
+/** Each server polls this, and then reads the bans, and the erasures of its players. */
+const NEW_REVISION = `UPDATE tickmesh_meta SET value = :drawn WHERE name = 'ban_revision'`
 
 /** Notes what the restore of an older backup must not take back. */
 function decided(kind: 'erased' | 'ban'): string {
@@ -136,9 +139,21 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       `DELETE ${OWN_LOGINS}`,
       `DELETE FROM ${GUESTS} AND hash = :account`,
       `UPDATE tickmesh_record SET account = NULL, detail = '' WHERE account = :account`,
+      NEW_REVISION,
       decided('erased'),
     ],
     result: ({ held }) => (held?.length === 0 ? 'deleted' : 'busy'),
+  },
+  erasures: {
+    parameters: { seated: 'list' },
+    isDurable: false,
+    derive: ({ accounts }) => ({ seated: ERASURES_OF_SAVE.derive(accounts.map((account) => ({ account }))) }),
+    steps: [{ as: 'erasures', sql: ERASURES_OF_SAVE.check.sql }],
+    result: ({ erasures }, { accounts }) =>
+      ERASURES_OF_SAVE.result(
+        typed(erasures),
+        accounts.map((account) => ({ account })),
+      ),
   },
   ban: {
     parameters: { subject: 'text', ms: 'number', reason: 'text', hash: 'text' },
@@ -146,7 +161,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
     derive: ({ subject }) => ({ hash: hashOf(subject) }),
     steps: [
       // A counter would repeat its numbers after a restored backup. This row's lock also puts bans in an order.
-      `UPDATE tickmesh_meta SET value = :drawn WHERE name = 'ban_revision'`,
+      NEW_REVISION,
       `INSERT INTO tickmesh_bans VALUES (:subject, :now + :ms, :reason)
        ON CONFLICT (subject) DO UPDATE SET until_ms = excluded.until_ms, reason = excluded.reason`,
       'DELETE FROM tickmesh_bans WHERE until_ms <= :now',

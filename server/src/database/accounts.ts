@@ -69,8 +69,8 @@ export interface Accounts extends Leaderboards, CharacterEdits {
   /**
    * Deletes the account's characters with their save history, its names, scores and logins. A ban stays. If its
    * character is in a room, the player is removed first. Its pending effects are still delivered, and `get` lists them
-   * until then. Their answers, and its pending deliveries, are deleted. Its saved seats become anonymous. If an awake
-   * room has saved such a seat, this deletes all else, and rejects with NOT_READY.
+   * until then. Their answers, and its pending deliveries, are deleted. Its saved seats become anonymous.
+   * Within a second, every shard removes it from all rooms, with `onLeave`, and from the lobby.
    */
   delete(account: string): Promise<void>
   /** As `server.ban` and `server.unban`. */
@@ -158,21 +158,8 @@ async function deleteAccount(parts: AccountContext, by: string, account: string)
   // An id may be a mail address, so the database forgets it.
   const detail = `an account whose id has the SHA-256 ${hashOf(account)}`
   await record.add({ by, action: 'delete', account }, { by, action: 'delete', detail })
-  const { awake, hasReplaced } = await eraseSavedSeats(database, timer, account).catch(async (error: unknown) => {
-    // Tables that are not migrated lack the procedures for this.
-    if (!(error instanceof NetError && error.code === 'BAD_STATE')) throw error
-    if ((await parts.games()).some(({ rules }) => rules.lasting && rules.character === undefined))
-      throw new NetError('BAD_STATE', `"${account}" is deleted, but not from saved seats: ${error.text}`)
-    return { awake: [], hasReplaced: false }
-  })
   // This wipes a SQLite file again, which still has the bytes of the old worlds.
-  if (hasReplaced) await deleteRows()
-  if (awake.length === 0) return
-  throw new NetError(
-    'NOT_READY',
-    `"${account}" is deleted, but still has a saved seat in a room that is awake: ${awake.join(', ')}.`,
-    'Wait until the room saves or sleeps, or kick the player there. Then delete the account again.',
-  )
+  if (await eraseSavedSeats(database, timer, account)) await deleteRows()
 }
 
 async function pendingEffectsOf(database: Requests, account: string) {

@@ -2,7 +2,7 @@
 import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
 import { withErasedSeats } from '../features/worlds/erased-seats.ts'
 import type { Requests } from '../store/database.ts'
-import { splitKey, WORLD_PREFIX } from '../store/row-key.ts'
+import { WORLD_PREFIX } from '../store/row-key.ts'
 import type { Given, Operation, Result, WorldState } from '../store/store-api.ts'
 import { piecesOf } from '../store/world-pieces.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
@@ -13,28 +13,25 @@ import type { SqliteStore } from './sqlite-store.ts'
 const STEPS_AT_ONCE = 64
 
 /**
- * Call this after `deleteAccount`, from when on no save adds such a seat. `awake` has the rooms that keep the seat,
- * because they are awake.
+ * Call this after `deleteAccount`, from when on no save adds such a seat. It also rewrites the worlds of rooms that are
+ * awake, in case those crash before their next save. Returns whether any world had a seat.
  */
-export async function eraseSavedSeats(
-  database: Requests,
-  timer: TickTimer,
-  account: string,
-): Promise<{ awake: string[]; hasReplaced: boolean }> {
-  const awake: string[] = []
-  let hasReplaced = false
+export async function eraseSavedSeats(database: Requests, timer: TickTimer, account: string): Promise<boolean> {
+  let hadSeat = false
   for (let after: string | undefined = WORLD_PREFIX; after !== undefined;) {
     const states: readonly WorldState[] = await database.request('worldStates', { after })
+    let hasMoved = false
     for (const state of states) {
       const work = withErasedSeats(await textOf(database, state), (one) => one === account)
       const content = await runInSlices(timer, work)
       if (content === undefined) continue
-      if (await database.request('replaceWorld', { ...state, content })) hasReplaced = true
-      else awake.push(splitKey(state.key).id)
+      hadSeat = true
+      if (!(await database.request('replaceWorld', { ...state, content }))) hasMoved = true
     }
-    after = states.at(-1)?.key
+    // A save may have moved a state with the seat into the world's history. That happens to each state only once.
+    if (!hasMoved) after = states.at(-1)?.key
   }
-  return { awake: [...new Set(awake)], hasReplaced }
+  return hadSeat
 }
 
 /** The same in the copy of a backup, whose rooms do not run. */
@@ -43,7 +40,7 @@ export function eraseSavedSeatsInCopy(store: SqliteStore, isErased: (account: st
     const states: readonly WorldState[] = askNow(store, 'worldStates', { after })
     for (const state of states) {
       const content = runToCompletion(withErasedSeats(withPieces(store, state).data, isErased))
-      if (content !== undefined) askNow(store, 'replaceWorld', { ...state, content, evenIfHeld: true })
+      if (content !== undefined) askNow(store, 'replaceWorld', { ...state, content })
     }
     after = states.at(-1)?.key
   }

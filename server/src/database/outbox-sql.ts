@@ -44,6 +44,14 @@ const IS_HELD = `EXISTS (SELECT 1 FROM tickmesh_runs
   WHERE id = (SELECT run FROM tickmesh_saved WHERE key = own.owner) AND seen_ms > :now - ${SILENT_MS})`
 const CRASHES = 'crashes + CASE WHEN claimer = :claimer THEN 0 ELSE 1 END'
 
+/** Ends the effects that newer ones replace. */
+function replace(condition: string): string[] {
+  return [
+    `DELETE FROM ${OUTBOX} WHERE ${condition} AND digest IS NULL`,
+    `UPDATE ${OUTBOX} SET ${FINISH} WHERE ${condition}`,
+  ]
+}
+
 function claim(condition: string, limit: string): string {
   return `UPDATE ${OUTBOX} SET state = 'running', claimer = :claimer, due_ms = :now + :leaseMs, attempts = attempts + 1
     WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state = 'waiting' AND due_ms <= :now AND ${OF_GAMES} AND ${condition}
@@ -103,7 +111,7 @@ export const hash = (text: string) => createHash('sha256').update(text).digest('
 /** An effect with a `hold` is added only if that is still the hold of its owner's row. */
 export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: number })[]): object[] {
   return [...new Map(effects.map((effect) => [effect.id, effect])).values()].map(
-    ({ claim, parkedBecause, ...effect }, at) => ({
+    ({ claim, parkedBecause, isTransient, ...effect }, at) => ({
       ...effect,
       origin: effect.origin ?? '',
       claimer: claim?.claimer,
@@ -114,7 +122,7 @@ export function effectRows(effects: readonly (OutboxEffect & { readonly hold?: n
       ...(effect.key !== undefined && {
         key: JSON.stringify(effect.key),
         slot: hash(effect.key),
-        digest: hash(effect.data),
+        digest: isTransient === true ? undefined : hash(effect.data),
       }),
     }),
   )
@@ -171,9 +179,9 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
                 state = CASE WHEN ${CRASHES} >= ${MAX_CRASHES} THEN 'parked' ELSE 'waiting' END
               WHERE state = 'running' AND due_ms <= :now AND ${OF_GAMES} RETURNING id, room, name, state`,
       },
-      `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN (SELECT id FROM ${OUTBOX} AS own WHERE state IN ('waiting', 'parked')
+      ...replace(`id IN (SELECT id FROM ${OUTBOX} AS own WHERE state IN ('waiting', 'parked')
          AND slot IS NOT NULL AND ${OF_GAMES} AND EXISTS (${ALIKE} AND other.origin = own.origin AND other.state <> 'parked'
-           AND other.added_ms >= own.added_ms AND NOT ${IS_OLDER}) FOR UPDATE SKIP LOCKED)`,
+           AND other.added_ms >= own.added_ms AND NOT ${IS_OLDER}) FOR UPDATE SKIP LOCKED)`),
       { as: 'claimed', sql: claim('crashes > 0', ':suspects'), endsIf: 'some' },
       { as: 'claimed', sql: claim('crashes = 0', ':limit') },
       {
@@ -209,7 +217,7 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     steps: [
       `UPDATE ${OUTBOX} AS own SET state = 'answered', outcome = given.outcome FROM ${DONE} AS given
        WHERE own.id = given.id AND given.outcome IS NOT NULL AND COALESCE(owner, '') <> '' AND ${IS_UNANSWERED}`,
-      `DELETE FROM ${OUTBOX} AS own WHERE id IN (SELECT id FROM ${DONE} AS given) AND key IS NULL AND ${IS_UNANSWERED}`,
+      `DELETE FROM ${OUTBOX} AS own WHERE id IN (SELECT id FROM ${DONE} AS given) AND (key IS NULL OR digest IS NULL) AND ${IS_UNANSWERED}`,
       `UPDATE ${OUTBOX} AS own SET ${FINISH} WHERE id IN (SELECT id FROM ${DONE} AS given) AND ${IS_UNANSWERED}`,
       `UPDATE ${OUTBOX} AS own SET state = given.state, parked_because = 'crash', due_ms = :now + given.wait_ms, crashes = 0, error = given.error
        FROM ${FAILED} AS given WHERE own.id = given.id AND ${IS_OWN_CLAIM}`,
@@ -233,7 +241,7 @@ export const OUTBOX_SQL: Transactions<keyof OutboxOperations> = {
     parameters: { ids: 'list' },
     isDurable: true,
     steps: [
-      `UPDATE ${OUTBOX} SET ${FINISH} WHERE id IN ${listed(':ids')} AND COALESCE(state, '') IN ('waiting', 'parked')`,
+      ...replace(`id IN ${listed(':ids')} AND COALESCE(state, '') IN ('waiting', 'parked')`),
       { as: 'running', sql: `SELECT id FROM ${OUTBOX} WHERE id IN ${listed(':ids')} AND ${isAny(IS_PENDING)}` },
     ],
     result: ({ running }) => idsOf(running),

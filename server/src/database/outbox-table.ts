@@ -6,6 +6,7 @@ export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
 
 /**
  * - `state` is that of an `OutboxEntry`, or `finished`: only the id and the `digest` of the data are left.
+ * - An effect without a `digest` is deleted when it is done or replaced.
  * - `added_ms` of an effect with a key is its `version`, in ms.
  * - `due_ms` is when the next attempt is due, the lease expires, or the effect was finished.
  * - `parked_because` is that of an `OutboxEntry`. It counts only while the row is parked.

@@ -103,14 +103,14 @@ function loadCharacter(game: TriedGame, row: Content, previous?: TriedGame): Loa
 }
 
 function loadWorld(game: TriedGame, row: Content): Loaded {
-  const tried = dryRunWorld(game, row, Date.now())
+  const tried = dryRunWorld(game, row)
   if (tried.verdict === 'refused') return { verdict: 'refused', causes: [{ cause: tried.cause }], harms: true }
   const { verdict, cuts, content } = tried
   const causes = cuts.map(({ place, fate, count, cause }) => ({
-    cause: `${place} is ${fate === 'aside' ? 'set aside' : 'deleted, as the rules say'}`,
+    cause: `${place} is ${fate === 'aside' ? 'set aside' : fate === 'evicted' ? 'removed, after onLeave' : 'deleted, as the rules say'}`,
     detail: `${count} of them${cause === '' ? '' : `: ${cause}`}`,
   }))
-  const harms = cuts.some(({ fate }) => fate === 'aside')
+  const harms = cuts.some(({ fate }) => fate !== 'dropped')
   return { verdict: verdict === 'same' ? 'unchanged' : verdict, causes, harms, content }
 }
 

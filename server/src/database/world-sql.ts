@@ -49,15 +49,13 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       data: 'text',
       replacing: 'text',
       replacingVersion: 'number',
-      force: 'number',
       prefix: 'text',
       chain: 'text',
     },
-    derive: ({ key, version, data, content, evenIfHeld }) => ({
+    derive: ({ key, version, data, content }) => ({
       world: key,
       replacing: content.data,
       replacingVersion: content.version,
-      force: evenIfHeld === true ? 1 : 0,
       prefix: piecePrefix(key),
       chain: piecesOf({ version, data })?.chain,
     }),
@@ -66,7 +64,7 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       { as: 'locked', sql: 'SELECT key FROM tickmesh_saved WHERE key = :world FOR UPDATE' },
       {
         as: 'worlds',
-        sql: `UPDATE tickmesh_saved ${REPLACE} AND :serial = 0 AND (run IS NULL OR :force = 1) RETURNING key`,
+        sql: `UPDATE tickmesh_saved ${REPLACE} AND :serial = 0 RETURNING key`,
       },
       { as: 'states', sql: `UPDATE tickmesh_earlier ${REPLACE} AND serial = :serial RETURNING key` },
       DELETE_CHAIN_IF_UNUSED,
@@ -118,8 +116,9 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
     result: () => null,
   },
   readPieces: {
-    parameters: { key: 'text', hold: 'number', start: 'number', names: 'list' },
-    derive: ({ key, chain, from, count }) => ({
+    parameters: { key: 'text', hold: 'number', head: 'text', start: 'number', names: 'list' },
+    derive: ({ key, chain, head = '', from, count }) => ({
+      head,
       start: from * PIECE_LETTERS + 1,
       names:
         chain === undefined
@@ -138,7 +137,8 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       // This comes last, so the row was still held when its pieces were read.
       {
         as: 'worlds',
-        sql: `SELECT substr(data, CAST(:start AS integer), ${PIECE_LETTERS}) AS text ${OWN_ROW} AND hold = :hold AND run IS NOT NULL`,
+        sql: `SELECT substr(data, CAST(:start AS integer), ${PIECE_LETTERS}) AS text ${OWN_ROW} AND hold = :hold AND run IS NOT NULL
+              AND substr(COALESCE(data, ''), 1, length(:head)) = :head`,
       },
     ],
     result({ worlds, pieces }, { chain }) {

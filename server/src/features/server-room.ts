@@ -59,9 +59,8 @@ export class ServerRoom extends CoreRoom {
     features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
     const saves = states.add(options.saves?.forRoom(parts))
-    // A room with characters frees them when it sleeps, so it cannot keep their seats.
-    const savesSeats = saves?.isWaking === true && saves.characters === undefined
-    const savedSeats = savesSeats ? new SavedSeats({ ...parts, teams: this.seating.teams, run: saves.run }) : undefined
+    const savedSeats =
+      saves?.isWaking === true ? new SavedSeats({ ...parts, teams: this.seating.teams, saves }) : undefined
     // The seats come first, so that a save which begins in a tick has that tick's seats.
     features.add(states.add(savedSeats))
     features.add(saves)

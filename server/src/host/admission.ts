@@ -335,7 +335,8 @@ export class Admission {
     // A client that has sent no secret at all is a guest for as long as it has its seat.
     const identity = isBot ? undefined : (checked ?? { id, isGuest: true })
     const guestId = accountOf(identity) ? undefined : localGuest?.id
-    return { id, identity, guestId, ...withPass(options), isBot, botIndex, pass, permit, ...of }
+    const joinedMs = this.options.wallMs()
+    return { id, identity, guestId, joinedMs, ...withPass(options), isBot, botIndex, pass, permit, ...of }
   }
 
   /** Returns a function that registers the players of a room from another shard. Their old resume tokens stay valid. */

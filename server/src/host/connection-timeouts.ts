@@ -30,7 +30,7 @@ const NOT_MOVED: CloseReason = {
 export class ConnectionTimeouts {
   /** When the client's newest message has arrived. */
   lastReceivedMs = 0
-  private readonly openedMs: number
+  readonly openedMs: number
   private checkedMs = 0
   /** How late all checks of this connection were together. */
   private lateMs = 0

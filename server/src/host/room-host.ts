@@ -20,6 +20,7 @@ import { Bots } from './bot-seats.ts'
 import { ClockDriftLog } from './clock-drift-log.ts'
 import { MIN_WAIT_MS } from './closing-rooms.ts'
 import { CrossRoomTravel } from './cross-room-travel.ts'
+import { Erasures } from './erasures.ts'
 import { HibernatedRooms } from './hibernated-rooms.ts'
 import type { HostCounts, HostOptions } from './host-options.ts'
 import { countsOfHost, statsOf } from './host-stats.ts'
@@ -130,7 +131,7 @@ export class RoomHost<S extends Shape = Shape> {
       preMigration,
       joinQueue,
     })
-    if (options.saves !== undefined) this.bans.follow(options.saves.readBans())
+    if (options.saves !== undefined) this.followDatabase(options.saves, wallMs)
     options.keeper?.attach((reason) => this.vacate(reason))
     this.door = {
       games,
@@ -149,6 +150,15 @@ export class RoomHost<S extends Shape = Shape> {
       joinFailed: (identity, address) => this.runner.recovery?.joinFailed(identity, address),
       peerDropped: (code) => void this.dropped.set(code, (this.dropped.get(code) ?? 0) + 1),
     }
+  }
+
+  /** Puts its bans and erasures in force. */
+  private followDatabase(saves: NonNullable<HostOptions['saves']>, wallMs: () => number): void {
+    const people = { clients: this.sessions, rooms: this.runner.rooms }
+    const erasures = new Erasures({ ...people, database: saves.database, wallMs, clock: this.options.timer })
+    const stored = saves.readBans()
+    stored.onRead = (hasChanged) => erasures.check(hasChanged)
+    this.bans.follow(stored)
   }
 
   /** The rooms of the first game, as its server code has them. */

@@ -17,6 +17,7 @@ export interface OutboxRow {
   effect: OutboxEffect
   state: OutboxEntry['state'] | 'finished'
   readonly origin: string
+  readonly isTransient?: boolean | undefined
   readonly addedMs: number
   /** When the next attempt is due, or the lease expires. */
   dueMs: number
@@ -194,7 +195,7 @@ export class MemoryOutbox {
     }
   }
 
-  #add({ origin = '', claim, parkedBecause, ...effect }: OutboxEffect): void {
+  #add({ origin = '', claim, parkedBecause, isTransient, ...effect }: OutboxEffect): void {
     const before = this.#rows.get(effect.id)
     const parked = parkedBecause !== undefined && {
       state: 'parked' as const,
@@ -215,7 +216,7 @@ export class MemoryOutbox {
       dueMs: nowMs + claim.leaseMs,
       attempts: 1,
     }
-    this.#rows.set(effect.id, { ...row, ...claimed, ...parked })
+    this.#rows.set(effect.id, { ...row, isTransient, ...claimed, ...parked })
   }
 
   #pending(games?: readonly string[]): OutboxRow[] {
@@ -264,7 +265,8 @@ export class MemoryOutbox {
     if (row.answer !== undefined && !isDropped) return
     if (owner !== undefined && answer !== undefined && row.answer === undefined)
       Object.assign(row, { state: 'answered', answer })
-    else if (key !== undefined || isDropped) Object.assign(row, { state: 'finished', answer: undefined })
+    else if ((key !== undefined && row.isTransient !== true) || isDropped)
+      Object.assign(row, { state: 'finished', answer: undefined })
     else this.#rows.delete(id)
   }
 }

@@ -186,10 +186,9 @@ export class MemoryStore implements Store {
       })
       if (changes.some(({ key, row, content }) => row && content && isWorldKey(key) && lacksPieces(row, content)))
         return 'incomplete'
-      const erasures = seated.flatMap(({ account, erasedMs }) => {
-        const atMs = this.#erasedMs.get(account)
-        return atMs === undefined || atMs === erasedMs ? [] : { account, atMs, agoMs: this.#nowMs() - atMs }
-      })
+      const erasures = seated.flatMap(({ account, erasedMs }) =>
+        this.#operations.erasures({ accounts: [account] }).filter(({ atMs }) => atMs !== erasedMs),
+      )
       if (erasures.length > 0) return { erasures }
       if (state === undefined || !known.includes(state.save)) return 'lost'
       if (changes.some(({ row, mayBeFree, heldAfter }) => !row && (!mayBeFree || heldAfter === state.save)))
@@ -244,11 +243,10 @@ export class MemoryStore implements Store {
           })),
         ),
     worldPiece: ({ key, chain, at }) => this.#rows.get(key)?.chains?.get(chain)?.[at] ?? null,
-    replaceWorld: ({ key, serial, version, data, content, evenIfHeld = false }) => {
+    replaceWorld: ({ key, serial, version, data, content }) => {
       const row = this.#rows.get(key)
       const state = serial === 0 ? row : row?.earlier?.find((one) => one.serial === serial)
       if (row === undefined || state?.data !== data) return false
-      if (serial === 0 && row.run !== undefined && !evenIfHeld) return false
       Object.assign(state, { version: content.version, data: content.data })
       const chain = piecesOf({ version, data })?.chain ?? ''
       if (![row, ...(row.earlier ?? [])].some((one) => piecesOf(one)?.chain === chain)) row.chains?.delete(chain)
@@ -271,9 +269,9 @@ export class MemoryStore implements Store {
       if (pieces.length === at) row.chains.set(chain, [...pieces, text])
       return null
     },
-    readPieces: ({ key, hold, chain, from, count }) => {
+    readPieces: ({ key, hold, chain, head = '', from, count }) => {
       const row = this.#rows.get(key)
-      if (row?.hold !== hold || row.run === undefined) return null
+      if (row?.hold !== hold || row.run === undefined || !(row.data ?? '').startsWith(head)) return null
       if (chain === undefined) return [row.data?.slice(from * PIECE_LETTERS, (from + 1) * PIECE_LETTERS) ?? '']
       let letters = 0
       return (row.chains?.get(chain) ?? []).slice(from, from + count).filter(({ length }) => {
@@ -347,8 +345,14 @@ export class MemoryStore implements Store {
       this.#logins = this.#logins.filter((login) => ![account, NOTED + account].includes(login.account))
       this.#operators?.erased(account)
       this.#erasedMs.set(account, this.#nowMs())
+      this.#banRevision++
       return 'deleted'
     },
+    erasures: ({ accounts }) =>
+      accounts.flatMap((account) => {
+        const atMs = this.#erasedMs.get(account)
+        return atMs === undefined ? [] : { account, atMs, agoMs: this.#nowMs() - atMs }
+      }),
     ban: ({ subject, ms, reason }) => {
       this.#bans.set(subject, { untilMs: this.#nowMs() + (ms ?? Number.POSITIVE_INFINITY), reason })
       this.#banRevision++

@@ -46,6 +46,11 @@ export interface OutboxEffect {
   readonly account?: string | undefined
   /** Only for adding: the row is parked. `addEffects` also applies this to a row that waits, or is parked for a crash. */
   readonly parkedBecause?: ParkReason | undefined
+  /**
+   * Only for adding, with a key: the outbox forgets the id once the effect is done or replaced. A running room may write a
+   * key in every tick, and the fence keeps its old copies from adding those writes again.
+   */
+  readonly isTransient?: boolean | undefined
   /** Only for adding: the row begins as claimed, so that its first call needs no other request. */
   readonly claim?: Pick<Claim, 'claimer' | 'leaseMs'> | undefined
 }

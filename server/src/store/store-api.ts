@@ -207,9 +207,9 @@ export interface WorldOperations {
   worldPiece(given: { readonly key: string; readonly chain: string; readonly at: number }): string | null
   /**
    * Compare and swap, which keeps no earlier state. It deletes the state's chain, unless another state names it. Returns false
-   * if the state has other data by now, or if it is the row, and a save session holds that.
+   * if the state has other data by now. It also replaces a row that a save session holds.
    */
-  replaceWorld(given: WorldState & { readonly content: Content; readonly evenIfHeld?: boolean }): boolean
+  replaceWorld(given: WorldState & { readonly content: Content }): boolean
   /** Whether a world was saved in this row. */
   hasWorld(given: { readonly key: string }): boolean
   /** Empties the row, and deletes its pieces, its earlier states and its home, unless a living save session holds it. */
@@ -218,10 +218,15 @@ export interface WorldOperations {
   addPiece(given: Hold & { readonly chain: string; readonly at: number; readonly text: string }): null
   /**
    * Up to `count` pieces from the number `from` on, as many as have `PIECE_LETTERS` together. Without a `chain`, the row's
-   * own text counts as pieces of that length. Null if the row is no longer held.
+   * own text counts as pieces of that length. Null if the row is no longer held, or no longer begins with `head`.
    */
   readPieces(
-    given: Hold & { readonly chain?: string | undefined; readonly from: number; readonly count: number },
+    given: Hold & {
+      readonly chain?: string | undefined
+      readonly head?: string
+      readonly from: number
+      readonly count: number
+    },
   ): readonly string[] | null
 }
 
@@ -356,9 +361,11 @@ export interface AccountOperations {
    * session holds a character, it acts as `take` does, and deletes nothing.
    */
   deleteAccount(given: { readonly account: string } & Silence): 'deleted' | 'busy'
+  /** The last erasure of each of these accounts that has had one. */
+  erasures(given: { readonly accounts: readonly string[] }): readonly Erasure[]
   /** Replaces the subject's ban. With 0 ms, it lifts it. */
   ban(given: Ban): null
-  /** Returns all bans that have not expired, or null if none has changed since `revision`. Begin with ''. */
+  /** Returns all bans that have not expired, or null if there was no change and no erasure since `revision`. Begin with ''. */
   bans(given: { readonly revision: string }): { readonly revision: string; readonly bans: readonly Ban[] } | null
 }
 

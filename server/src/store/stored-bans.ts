@@ -25,6 +25,8 @@ const CENTURY_MS = 100 * 365 * 86_400_000
 
 export class StoredBans {
   onChange = (): void => {}
+  /** Called after each poll. An erasure changes the revision, too. */
+  onRead = (_hasChanged: boolean): void => {}
   /** While this returns false, the list is not read, so that a serverless database can sleep. */
   isNeeded = (): boolean => true
   readonly #database: Database
@@ -118,6 +120,7 @@ export class StoredBans {
       this.#state = 'following'
       this.#wasRead = true
       if (this.#list !== before) this.onChange()
+      this.onRead(answer.result !== null)
       for (const end of this.#waiting) end()
     })
   }

@@ -11,7 +11,7 @@ function commitOf(saves = {}, run = {}, log: ConstructorParameters<typeof Commit
   const usual = { savesFromWorld: true, mayRevert: false, dueTick: 20 }
   commit.saves = {
     ...usual,
-    run: { state: 'open', isUnsaved: false, acceptedTick: undefined, ticks, ...run },
+    run: { state: 'open', isUnsaved: false, ticks, ...run },
     ...saves,
   }
   commit.continueAfter(10)
@@ -19,15 +19,14 @@ function commitOf(saves = {}, run = {}, log: ConstructorParameters<typeof Commit
 }
 
 it.each([
-  ['an ordinary room', commitOf(), 8, ALL],
-  ['a room that the database may refuse', commitOf({}, { acceptedTick: 5 }), 5, ALL],
+  ['an ordinary room', commitOf(), 3, ALL],
   ['a room that may revert', commitOf({ mayRevert: true }), 3, 3],
   ['such a room without changes', commitOf({ mayRevert: true, dueTick: undefined }), 3, 10],
   ['such a room during a save', commitOf({ mayRevert: true, dueTick: undefined }, { isUnsaved: true }), 3, 3],
   ['such a room without copies', commitOf({ mayRevert: true }, {}, { heldTick: ALL, isUncopied: true }), 3, ALL],
-  ['a room that has reverted', commitOf({}, { acceptedTick: 3, ticks: { saved: 3, reverted: 6 } }), 3, 6],
+  ['a room that has reverted', commitOf({}, { ticks: { saved: 3, reverted: 6 } }), 3, 6],
 ])('%s lets out the effects and answers that no revert undoes', (_, commit, effects, answers) => {
-  expect([commit.effectsUpTo, commit.answersUpTo]).toEqual([effects, answers])
+  expect([commit.savedTick, commit.answersUpTo]).toEqual([effects, answers])
 })
 
 it('a tick is logged only once it is complete, even if no copy delays it', () => {

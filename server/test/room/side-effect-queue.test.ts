@@ -169,7 +169,7 @@ describe('an effect', () => {
   })
 
   it('goes into the outbox file at a stop unless a journal has it, and is parked if a standby may overtake it', () => {
-    const heirs = [undefined, 'outbox', 'standbys', 'journal', 'save', 'world'] as const
+    const heirs = [undefined, 'outbox', 'standbys', 'journal', 'save'] as const
     const kept = heirs.map((heir) => {
       const effectKeys = new EffectDispatcher()
       const effects = new SideEffectQueue({ a() {} }, { id: 'r', publicSeed: 1, log() {}, effectKeys })
@@ -181,7 +181,7 @@ describe('an effect', () => {
       effects.leave(() => heir)
       return rows.join()
     })
-    expect(kept).toEqual(['waits,waits', 'waits,waits', 'waits,stale', '', '', ''])
+    expect(kept).toEqual(['waits,waits', 'waits,waits', 'waits,stale', '', ''])
   })
 
   it('succeeds when the database comes back minutes after the room has ended', async () => {

@@ -15,8 +15,8 @@ import { type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
 /** What a conversion has done with the things of one place, such as `chest` or `chest.gold`. */
 export interface ConversionOutcome {
   readonly place: string
-  /** `waiting`: they were aside before, and still are. */
-  readonly fate: 'aside' | 'dropped' | 'waiting' | 'returned'
+  /** `waiting`: they were aside before, and still are. `evicted`: saved seats that leave, and what goes with them. */
+  readonly fate: 'aside' | 'dropped' | 'waiting' | 'returned' | 'evicted'
   readonly count: number
   /** Why the first of them does not fit. */
   readonly cause: string
@@ -35,7 +35,12 @@ export interface ConversionOptions {
   readonly rules?: { readonly keepEntities?: boolean; readonly timers?: object; readonly effects?: object }
   /** Only for a persistent world. */
   readonly aside?: OrphanedData | undefined
+  /** Only for a saved world, whose seats leave if they do not fit. The conversion adds them here. */
+  readonly evicted?: EvictedSeats | undefined
 }
+
+/** By seat. One that is above `maxPlayers` has the ids of its entities, which are without an owner in the new world. */
+export type EvictedSeats = Map<number, number[]>
 
 /** Why something does not fit. A match that does not last goes on without it if it `isRemoved`, and is refused otherwise. */
 export interface Incompatibility {
@@ -64,10 +69,11 @@ export class SchemaConversion {
   /** False as long as the world has the same schema and content as before. */
   hasChanged: boolean
   readonly #own: UntypedUpgrade
+  readonly #evicted: EvictedSeats | undefined
   readonly #cuts = new Map<string, ConversionOutcome>()
 
   /** Throws UpgradeRefusal. */
-  constructor({ from, to, own, back, isCurrent, theirRenames, rules, aside }: ConversionOptions) {
+  constructor({ from, to, own, back, isCurrent, theirRenames, rules, aside, evicted }: ConversionOptions) {
     this.from = from
     this.to = to
     this.described = describeGame(to)
@@ -80,6 +86,7 @@ export class SchemaConversion {
     this.aside = { tables: [], columns: [], grids: [], others: [] }
     this.hasChanged = !isSchemaOf(to, from.schema)
     this.#own = own
+    this.#evicted = evicted
   }
 
   get cuts(): ConversionOutcome[] {
@@ -105,6 +112,17 @@ export class SchemaConversion {
     const isKept = this.lasts && !isDropped
     this.note(place, isKept ? (wasAside ? 'waiting' : 'aside') : 'dropped', count, cause)
     return isKept
+  }
+
+  /** Returns the seat's entry in `evicted`. Throws UpgradeRefusal in a running match, whose players must go on. */
+  evict(seat: number, cause: string): number[] {
+    if (this.#evicted === undefined) throw new UpgradeRefusal(cause)
+    const known = this.#evicted.get(seat)
+    if (known !== undefined) return known
+    const entities: number[] = []
+    this.#evicted.set(seat, entities)
+    this.note('saved seat', 'evicted', 1, cause)
+    return entities
   }
 
   note(place: string, fate: ConversionOutcome['fate'], count = 1, cause = ''): void {

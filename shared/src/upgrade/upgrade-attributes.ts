@@ -45,7 +45,11 @@ export function upgradeAttributes(
   callConvert(place, () => functions[list]?.(watch.copy(old, list), next, source, seat))
   for (const { was, name } of unfit.filter(({ name }) => next[name] === undefined)) {
     const types = `${attributeKindOf(old[was])}, but now ${attributeKindOf(initial[name])}`
-    throw new UpgradeRefusal(`the type of the attribute "${name}" was ${types}. Set it in ${place}`)
+    const cause = `the type of the attribute "${name}" was ${types}. Set it in ${place}`
+    if (seat === 0) throw new UpgradeRefusal(cause)
+    conversion.evict(seat, cause)
+    // Only the seat's `onLeave` may still need it.
+    next[name] = copyPlain(old[was])
   }
   const problem = problemOf(next, seat === 0 ? 'room' : 'player')
   if (problem !== undefined) throw new UpgradeRefusal(`the converted ${list} cannot be used: ${problem}`)

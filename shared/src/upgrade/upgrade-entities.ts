@@ -5,7 +5,6 @@ import {
   COLUMN_ID,
   COLUMN_OWNER,
   type CompiledEntity,
-  type CompiledGame,
   HEADER_COUNTS,
   SEAT_PRESENT,
 } from '../game/compiled-game.ts'
@@ -16,7 +15,6 @@ import type { Column } from './orphaned-data.ts'
 import { isSameRaw, type Row, rowsOf, writeRaw } from './raw-field-value.ts'
 import { isWorthKeeping, pathOfRemoved, type RemovedField, restoreRemoved } from './removed-fields.ts'
 import { type Incompatibility, NO_ROOM, REMOVED, type SchemaConversion } from './schema-conversion.ts'
-import { UpgradeRefusal } from './upgrade-rules.ts'
 
 interface Entity {
   readonly table: EntityConverter
@@ -27,11 +25,7 @@ interface Entity {
 
 type Placed = Entity & Converted
 
-export function refuseSeat(seat: number, { maxPlayers }: CompiledGame): void {
-  if (seat > maxPlayers) throw new UpgradeRefusal(seatProblem(seat, maxPlayers))
-}
-
-function seatProblem(seat: number, maxPlayers: number): string {
+export function seatProblem(seat: number, maxPlayers: number): string {
   return `seat ${seat} is in use, but maxPlayers is now ${maxPlayers}`
 }
 
@@ -77,10 +71,16 @@ function* place(all: readonly Entity[], conversion: SchemaConversion): Increment
   const cut = ({ table, row, isPlayed }: Entity, misfit: Incompatibility): void => {
     // The entity would have gone with its player anyway.
     if (isPlayed && misfit.isRemoved && !conversion.keepsEntities) return
-    // A player cannot go on without an avatar. A persistent room goes to sleep when its shard stops, and is converted then.
-    if (isPlayed && !conversion.isDropped(table.name))
-      throw new UpgradeRefusal(misfit.isRemoved ? `a player owns a "${table.name}", and ${misfit.cause}` : misfit.cause)
-    if (conversion.cut(table.name, misfit, table.source.wasAside)) add(cutRows, table, row)
+    // A player cannot go on without an avatar.
+    if (isPlayed && !conversion.isDropped(table.name)) {
+      conversion.evict(
+        row.owner,
+        misfit.isRemoved ? `a player owns a "${table.name}", and ${misfit.cause}` : misfit.cause,
+      )
+      if (!conversion.keepsEntities) return conversion.note(table.name, 'evicted', 1, misfit.cause)
+    }
+    if (conversion.cut(table.name, misfit, table.source.wasAside))
+      add(cutRows, table, isPlayed ? { ...row, owner: 0 } : row)
   }
   const fitting: Placed[] = []
   for (const entity of all) {
@@ -92,12 +92,15 @@ function* place(all: readonly Entity[], conversion: SchemaConversion): Increment
   }
   const ofType = new Map<CompiledEntity, Placed[]>()
   // If a type is full, the entities of players come first, and those that were aside last.
-  for (const entity of fitting.sort((a, b) => Number(b.isPlayed) - Number(a.isPlayed))) {
+  const rank = ({ isPlayed, row }: Entity) => Number(isPlayed && row.owner <= maxPlayers)
+  for (const entity of fitting.sort((a, b) => rank(b) - rank(a))) {
     const { table, row, type } = entity
     if (placed.has(row.id)) cut(entity, NO_ROOM)
-    else if (row.owner > maxPlayers) cut(entity, { cause: seatProblem(row.owner, maxPlayers) })
+    else if (row.owner > maxPlayers && !entity.isPlayed) cut(entity, { cause: seatProblem(row.owner, maxPlayers) })
     else if (add(ofType, type, entity) <= type.max) {
-      placed.set(row.id, entity)
+      const isEvicted = row.owner > maxPlayers
+      if (isEvicted) conversion.evict(row.owner, seatProblem(row.owner, maxPlayers)).push(row.id)
+      placed.set(row.id, isEvicted ? { ...entity, row: { ...row, owner: 0 } } : entity)
       if (table.source.wasAside) conversion.note(table.name, 'returned')
     }
     yield 1

@@ -8,13 +8,13 @@ import { heldInputOffset, pressOffset } from '../world/input-view.ts'
 import type { World } from '../world/world.ts'
 import { convertValue } from './convert-value.ts'
 import type { SchemaConversion } from './schema-conversion.ts'
-import { refuseSeat, upgradeEntities } from './upgrade-entities.ts'
+import { seatProblem, upgradeEntities } from './upgrade-entities.ts'
 import { upgradeGrids } from './upgrade-grids.ts'
 
 /** `next` must be new and empty. `old` is only read. Throws UpgradeRefusal. */
 export function* upgradeWorld(old: World, next: World, conversion: SchemaConversion): IncrementalWork {
   next.ints.set(old.ints.subarray(0, HEADER_COUNTS))
-  for (let seat = 1; seat <= old.game.maxPlayers; seat++) upgradeSeat(old, next, seat)
+  for (let seat = 1; seat <= old.game.maxPlayers; seat++) upgradeSeat(old, next, seat, conversion)
   if (keepsTables(conversion)) yield* copyTables(old, next)
   else {
     yield* upgradeEntities(old, next, conversion)
@@ -56,7 +56,7 @@ function nameOf({ name, part }: CompiledLevel): string {
 }
 
 /** A held input that does not carry over is neutral until the player's client sends the next one. */
-function upgradeSeat(old: World, next: World, seat: number): void {
+function upgradeSeat(old: World, next: World, seat: number, conversion: SchemaConversion): void {
   const [from, to] = [old.game, next.game]
   // An empty seat keeps its press counters, too, so that its next player spawns entities with new ids.
   for (const { name, index } of to.presses) {
@@ -65,7 +65,7 @@ function upgradeSeat(old: World, next: World, seat: number): void {
       next.ints[pressOffset(to, index) + seat] = old.ints[pressOffset(from, before.index) + seat] ?? 0
   }
   if (old.ints[from.seatBase + SEAT_PRESENT * from.seatRows + seat] !== 1) return
-  refuseSeat(seat, to)
+  if (seat > to.maxPlayers) return void conversion.evict(seat, seatProblem(seat, to.maxPlayers))
   next.ints[to.seatBase + SEAT_PRESENT * to.seatRows + seat] = 1
   if (to.teams !== undefined) next.ints[to.teams.base + seat] = from.teams?.of(old.ints, seat) ?? 0
   for (const heldInput of to.levels) {

@@ -159,13 +159,18 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   #give(player: ServerPlayer, key?: string, saved?: CharacterData): LoadedCharacter {
-    const { forRules, seat } = player
+    const slot = this.attach(player, key, saved)
+    this.#bySeat[player.seat] = slot
+    if (key !== undefined) this.#holders.set(key, player)
+    return slot
+  }
+
+  /** Lets the rules read and change the player's character. Without a `key`, that is a new one, which is not saved. */
+  attach(player: ServerPlayer, key?: string, saved?: CharacterData): LoadedCharacter {
     const data = saved ?? unpackCharacter(this.definition, 0, null, this.#parts.fields)
     const slot = new LoadedCharacter(player, key, data, this.#parts)
-    this.#slots.set(forRules, slot)
-    this.#bySeat[seat] = slot
-    Object.defineProperty(forRules, CHARACTERS, { value: this })
-    if (key !== undefined) this.#holders.set(key, player)
+    this.#slots.set(player.forRules, slot)
+    Object.defineProperty(player.forRules, CHARACTERS, { value: this })
     return slot
   }
 

@@ -1,10 +1,9 @@
 /**
- * Moves the effects of an ended room into the outbox: with its last save, or else by a request of their own. They stay in
- * the room's table, and so in its copies, until the database has confirmed that. A leaver's effects move in the same way,
- * with the save that frees its character.
+ * Moves a room's effects into the outbox: with a save, or after the room's end by a request of their own. They stay in the
+ * room's table, and so in its copies, until the database has confirmed that.
  */
 import type { RoomEntry } from '../../room/effects/effect-entry.ts'
-import type { EffectHandover, EndedEffects } from '../../room/effects/effect-outbox.ts'
+import type { EffectHandover, RoomEffects } from '../../room/effects/effect-outbox.ts'
 import type { OutboxEffect } from '../../store/outbox-api.ts'
 import type { Store } from '../../store/store-api.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
@@ -16,6 +15,7 @@ export interface HandoverHost {
   readonly keys: OutboxKeys
   origin(): string
   readiness(): 'ready' | 'away' | 'never'
+  /** Undefined while this process runs as many effects as it may. */
   claim(): OutboxEffect['claim']
   /** The database has these rows. The room may have called their effects while the request was under way. */
   added(sent: Sending): void
@@ -33,23 +33,25 @@ const RETRY_MS = 250
 /** A request of its own ends with the effect that exceeds this many characters of data. */
 const MAX_REQUEST_LENGTH = 500_000
 
-export function outboxRowOf(effects: EndedEffects, effect: RoomEntry, origin: string): OutboxEffect {
+export function outboxRowOf(effects: RoomEffects, effect: RoomEntry, origin: string): OutboxEffect {
   const { id, room, name, data = null, key, version, account } = effect
   const parkedBecause = effects.whyParked(effect)
   return {
     ...{ id, game: effects.game, room, name, data: JSON.stringify(data) },
     ...(key !== undefined && { key, origin, version }),
+    ...(key !== undefined && account === undefined && !effect.table.hasEnded() && { isTransient: true }),
     ...(account !== undefined && { account }),
     ...(parkedBecause !== undefined && { parkedBecause }),
   }
 }
 
 export class OutboxHandover implements EffectHandover {
-  readonly #effects: EndedEffects
+  isIncomplete = false
+  readonly #effects: RoomEffects
   readonly #host: HandoverHost
   #sending: Sending | undefined
 
-  constructor(effects: EndedEffects, host: HandoverHost) {
+  constructor(effects: RoomEffects, host: HandoverHost) {
     this.#effects = effects
     this.#host = host
   }
@@ -84,8 +86,13 @@ export class OutboxHandover implements EffectHandover {
     const rows = new Map<RoomEntry, OutboxEffect>()
     let length = 0
     for (const effect of effects) {
+      if (effect.isSuperseded === true) continue
       // Two requests may commit in either order, so only one at a time has effects with a name and key.
-      if (effect.isSuperseded === true || keys.isSending(effect)) continue
+      if (keys.isSending(effect)) {
+        this.isIncomplete = true
+        continue
+      }
+      if (by === 'save') effect.isInSave = true
       const row = outboxRowOf(this.#effects, effect, origin())
       // The others need a real claim: an older write may be ahead of them, or an earlier process may have added them.
       const isClaimed = effect.running || effect.failures > 0 || (effect.key === undefined && !effect.isInherited)

@@ -7,7 +7,7 @@
  */
 import type { Log } from '../../log/log-line.ts'
 import type { RoomEntry } from '../../room/effects/effect-entry.ts'
-import type { EffectHandover, EffectOutbox, EndedEffects } from '../../room/effects/effect-outbox.ts'
+import type { EffectHandover, EffectOutbox, RoomEffects } from '../../room/effects/effect-outbox.ts'
 import { Database } from '../../store/database.ts'
 import { type Claimed, type KeyedEffect, MAX_CRASHES, PARK_REASONS } from '../../store/outbox-api.ts'
 import type { Given, Operation, Result, Store } from '../../store/store-api.ts'
@@ -161,11 +161,11 @@ export class Outbox implements EffectOutbox {
     this.#whileWorking(() => this.#calls?.advance())
   }
 
-  handoverOf(effects: EndedEffects): EffectHandover {
+  handoverOf(effects: RoomEffects): EffectHandover {
     return new OutboxHandover(effects, this.#handoverHost)
   }
 
-  keep(effects: EndedEffects, done: (problem?: string) => void): void {
+  keep(effects: RoomEffects, done: (problem?: string) => void): void {
     const { log, file } = this.#options
     const rows = effects.pending().map((effect) => outboxRowOf(effects, effect, this.#origin))
     this.#database.ask('addEffects', { effects: rows }, (answer) => {
@@ -194,7 +194,7 @@ export class Outbox implements EffectOutbox {
         if (file !== undefined && (this.#own.size >= MAX_OWN || this.#nowMs < this.#fileAwayUntilMs)) return 'away'
         return database.problem === undefined ? 'ready' : 'away'
       },
-      claim: () => this.#lease,
+      claim: () => ((this.#calls?.size ?? 0) < MAX_RUNNING ? this.#lease : undefined),
       added: (sent) => this.#added(sent),
       failed: () => {
         this.#fileAwayUntilMs = this.#nowMs + FILE_AWAY_MS

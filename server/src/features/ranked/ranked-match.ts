@@ -11,6 +11,7 @@ import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Commit } from '../../room/match/commit.ts'
 import type { Match } from '../../room/match/match.ts'
 import { relist } from '../../room/match/relist.ts'
+import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { TickTimers } from '../../room/rules/tick-timers.ts'
@@ -26,6 +27,7 @@ export interface RankedParts {
   readonly effects: SideEffectQueue
   readonly commit: Pick<Commit, 'afterLogged'>
   readonly closePolicy: { reason: CloseReason | undefined }
+  readonly options: Pick<RoomOptions, 'clock' | 'wallMs'>
 }
 
 /** The data of the effect that writes a result. */
@@ -33,6 +35,8 @@ export interface Outcome {
   readonly id: string
   readonly queue: string
   readonly places: readonly number[]
+  /** When the match began, in ms since 1970. Results of releases up to 0.9.0 lack it. */
+  readonly beganMs?: number
   /** `team` is an index of `places`. */
   readonly players: readonly Readonly<{ account: string; name: string; team: number; hasLeft: boolean }>[]
 }
@@ -202,7 +206,9 @@ export class RankedMatch implements RoomFeature {
       team: this.#teamOf(account) - 1,
       hasLeft: !present.includes(account),
     }))
-    const data = { id, queue, places: [...places], players } satisfies Outcome
+    const { wallMs, clock } = this.#parts.options
+    const beganMs = Math.floor((wallMs?.() ?? clock.nowMs()) - (match.tick * 1000) / match.game.tickRate)
+    const data = { id, queue, places: [...places], beganMs, players } satisfies Outcome
     match.transaction.onCommit(() => effects.add(match.openTick, RATE_EFFECT, { data, bytes: packedBytes(data) }))
     this.#enter('over')
   }

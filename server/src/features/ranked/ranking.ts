@@ -9,7 +9,7 @@ import type { LeaderboardCache } from '../../store/leaderboard-cache.ts'
 import { randomId } from '../../store/random-id.ts'
 import type { Rating } from '../../store/store-api.ts'
 import { type Outcome, RankedMatch, type RankedParts } from './ranked-match.ts'
-import { type Member, rosterIn } from './roster.ts'
+import { ARRIVAL_MS, type Member, rosterIn } from './roster.ts'
 
 const INITIAL: Rating = rating()
 /** Each match adds this much uncertainty, so that the rating of a player with many matches can still change. */
@@ -46,8 +46,9 @@ export class Ranking {
     return (known ?? INITIAL).mu
   }
 
-  async #count({ id, queue: board, places, players }: Outcome): Promise<void> {
-    const known = await this.#database.request('ratings', { board, accounts: players.map(({ account }) => account) })
+  async #count({ id, queue: board, places, players, beganMs = Number.POSITIVE_INFINITY }: Outcome): Promise<void> {
+    const accounts = players.map(({ account }) => account)
+    const known = await this.#database.request('ratings', { board, accounts })
     const rated = players.map((player, at) => ({ ...player, ...(known[at] ?? INITIAL) }))
     const teams = places.map((_place, at) => rated.filter(({ team }) => team === at))
     const ratings = teams.map((team) => team.map(({ mu, sigma }) => ({ mu, sigma })))
@@ -62,7 +63,11 @@ export class Ranking {
         return { account, name, mu: next.mu - mu, sigma: next.sigma - sigma }
       })
     })
-    await this.#database.request('rate', { match: id, board, places, initial: INITIAL, changes })
+    // A rating would bring back the name of an account that was erased since its match was formed.
+    const erasures = await this.#database.request('erasures', { accounts })
+    const erased = erasures.filter(({ atMs }) => atMs >= beganMs - ARRIVAL_MS).map(({ account }) => account)
+    const kept = changes.filter(({ account }) => !erased.includes(account))
+    await this.#database.request('rate', { match: id, board, places, initial: INITIAL, changes: kept })
     this.#boards.forget()
   }
 }

@@ -4,14 +4,10 @@ import type { LastSaveControl, SaveStatus } from '../../room/extension/room-feat
 import type { Save, Store } from '../../store/store-api.ts'
 
 interface LastSaveParts {
-  readonly session: SaveStatus & { readonly world: { readonly hasEffects: boolean } | undefined }
-  readonly host: { readonly database: Store; nowMs(): number; after(ms: number, run: () => void): void }
+  readonly session: SaveStatus & { readonly world: object | undefined }
+  readonly host: { readonly database: Store }
   send(): void
 }
-
-/** Without an outbox, the last save of a world waits this long for its effects, because those that it contains run again on waking. */
-const EFFECTS_MS = 1_000
-const POLL_MS = 20
 
 export class LastSave implements LastSaveControl {
   readonly save: Pick<Save, 'run' | 'id' | 'known'>
@@ -37,13 +33,8 @@ export class LastSave implements LastSaveControl {
     this.effects = effects
   }
 
-  start(byMs = this.#parts.host.nowMs() + EFFECTS_MS): void {
-    const { session, host, send } = this.#parts
-    if (session.state !== 'ending') return
-    // Until the room is accepted, its effects wait for this save instead.
-    const runsEffects = session.world?.hasEffects === true && session.acceptedTick === undefined
-    if (runsEffects && host.nowMs() < byMs) host.after(POLL_MS, () => this.start(byMs))
-    else send()
+  start(): void {
+    if (this.#parts.session.state === 'ending') this.#parts.send()
   }
 
   copiesLeft(how: 'deleted' | 'kept'): void {

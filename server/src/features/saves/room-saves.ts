@@ -132,7 +132,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     run.room = {
       savedFields: rules.savedFields,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
-      leaverEffects: () => parts.effects.handoverOfLeavers(parts.commit.savedTick),
+      effects: () => parts.effects.handoverToSave(),
       onWanted: (key, isEdit, isErased) => {
         if (key === this.#world?.key && claims?.yields === true) {
           log({
@@ -210,11 +210,16 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   stored(tick: number): void {
     const { run } = this
-    const { feed, options, backup } = this.#parts
+    const { feed, options, backup, effects } = this.#parts
     const world = this.#world
     // The release before may have answered unsaved ticks, and after a rollback it could not save this release's.
     if (world?.needsWayBack === true && backup.adopted !== undefined) this.#keepFallback(this.#prepareFallback())
     if (world?.endTick(tick) === true) run.write(world.key, world.row, 0)
+    if (effects.size > 0 && effects.newestTick > run.savingTick) {
+      // A room that has loaded no row yet has no save session.
+      this.#loads.open()
+      run.saveNow()
+    }
     run.endTick(tick)
     // An ended room keeps its standbys only for a minute, and an outage may last longer.
     const isWatched = world !== undefined && ((feed?.count ?? 0) > 0 || tick < this.#awaitedTick)
@@ -237,7 +242,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   }
 
   /** Throws if this server cannot read a character of the copy. */
-  adopt({ stateTables, match, conversion, late }: ResumeContext): void {
+  adopt({ stateTables, match, conversion }: ResumeContext): void {
     const { game } = this.#parts.match
     const { characters } = new ArrivingCharacters({ game, rules: this.#parts.rules }, { match, stateTables })
     const awaitedMs = this.#parts.feed?.awaitedMs ?? 0
@@ -254,8 +259,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         'Let the match end.',
       )
     }
-    // In a live migration, the last owner has just confirmed the copy. An ended match starts no effects.
-    this.run.inherit(stateTables, contentOf, late === undefined && !hasEnded(stateTables) ? match.tick : undefined)
+    this.run.inherit(stateTables, contentOf)
     this.characters?.restore(this.#parts.players, rows, characters)
     // The world may have woken before its server had a region, and may never sleep again.
     if (match.tick > 0 && this.#world !== undefined && this.#region !== undefined)
@@ -320,7 +324,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   /** Returns a save of the last record, unless the database has that tick. */
   #prepareFallback(): PreparedSave | undefined {
     const save = saveOfLastRecord(this.#parts, this.head)
-    return save !== undefined && save.tick > (this.run.ticks.saved ?? 0) ? save : undefined
+    return save !== undefined && save.tick > this.run.ticks.saved ? save : undefined
   }
 
   #keepFallback(save: PreparedSave | undefined): void {

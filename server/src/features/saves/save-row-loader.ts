@@ -106,7 +106,7 @@ export class SaveRowLoader {
     const room = load.room && inRegion(load.room, host.region)
     // A player who has just left gets its row from the database again, because another room may have had it since.
     if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.rows.has(key)) return
-    if (run.id === undefined) return this.#open()
+    if (run.id === undefined) return this.open()
     load.isAsking = true
     this.#taking++
     this.isChecked = false
@@ -150,8 +150,9 @@ export class SaveRowLoader {
     load.waitMs = Math.min(MAX_WAIT_MS, load.waitMs * 2)
   }
 
-  #open(): void {
-    if (this.#isOpening) return
+  /** Asks the database for a save session, unless there is one. */
+  open(): void {
+    if (this.#isOpening || this.#run.id !== undefined) return
     const spare = this.#host.spareRun?.()
     if (spare !== undefined) {
       this.#run.id = spare

@@ -12,8 +12,6 @@ export interface SaveSessionHost {
   drawId(): string
   /** False while this shard has no lease. */
   mayAct(): boolean
-  /** False if it is known that a last save cannot put its room's effects into an outbox. */
-  carriesEffects?(): boolean
 }
 
 /** What a `SaveSession`, which holds and saves a room's rows in the database, needs of that room. */
@@ -31,8 +29,8 @@ export interface SaveSessionRoom {
   onErased?(playerId: string): void
   /** Must write the rows that were written without content. */
   beforeSave(): void
-  /** The effects of `onLeave` that wait for the next save, if there are any. */
-  leaverEffects?(): EffectHandover | undefined
+  /** Moves the room's effects into the outbox with the next save. Undefined if it has none. */
+  effects?(): EffectHandover | undefined
 }
 
 export const NO_ROOM: SaveSessionRoom = { onNews() {}, onWanted() {}, onGone() {}, beforeSave() {} }
@@ -42,7 +40,6 @@ export interface SaveSessionWorld {
   readonly key: string
   /** No save begins before this time. */
   readonly notBeforeMs: number
-  readonly hasEffects: boolean
   /** Undefined if the world equals its row. */
   readonly dueTick: number | undefined
   /** Packs the world as it is now. A large world calls `done` some ticks later. `leftOut`: the effects that go into the outbox. */

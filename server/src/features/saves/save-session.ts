@@ -25,14 +25,11 @@
  *     needs at most 4 s to be renewed. If the server has seen an outage itself, it waits until that is 15 s ago.
  * 11. An evicted run reclaims its rows with its next save. If others have taken some, their players leave first. Each
  *     must leave with the character that the save session's last save had, or a trade could be split. Otherwise the room closes.
- * 12. While the database may refuse a room, because it has resumed from a copy or may be evicted, its new effects wait. A
- *     confirmed save lets them run.
- * 13. When a room ends, the effects of its unsaved ticks and of its last hooks wait for the last save. If that is refused or
- *     dropped, so are they: `ticks.reverted` is the only place that says so.
+ * 12. An effect waits for the save of its tick, and makes that save due at once. The save puts it into the outbox.
+ * 13. If a save is refused or dropped, so are the effects of the ticks after the last one: `ticks.reverted` is the only
+ *     place that says so.
  * 14. An effect that answers to a character is saved as a part of its content: see owned-effects.ts.
- * 15. The effects of a leaver's `onLeave` wait for the save that frees its character, which puts them into the outbox. If the
- *     room ends first, they are effects of unsaved ticks.
- * 16. A delivery, or an operator's edit, is such an effect that has its answer already. The room keeps its id until the
+ * 15. A delivery, or an operator's edit, is such an effect that has its answer already. The room keeps its id until the
  *     save that removes it is confirmed, and so never reads it twice: see delivery-reader.ts.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
@@ -42,9 +39,7 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
-import { EFFECTS, isUnsaved } from '../../room/effects/replicated-side-effects.ts'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
-import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Wanted } from '../../store/store-api.ts'
@@ -53,7 +48,7 @@ import type { PreparedSave } from './fallback-save.ts'
 import { LastSave } from './last-save.ts'
 import { SaveSender } from './save-sender.ts'
 import { NO_ROOM, type SaveSessionHost, type SaveSessionWorld, WORLD_ROW } from './save-session-api.ts'
-import { SessionTicks } from './session-ticks.ts'
+import { ALL_TICKS, SessionTicks, savedTickOf } from './session-ticks.ts'
 
 interface Row extends Hold {
   /** Undefined for a row that is only freed. */
@@ -75,9 +70,8 @@ interface Pending {
   save: Save
   readonly tick: number
   readonly waiters: readonly Waiter[]
-  /** The tick before the first change in this save. Undefined if it only frees rows. */
-  readonly unsavedAfter: number | undefined
-  readonly leavers: EffectHandover | undefined
+  /** Undefined for the last save, whose effects the room's ending hands over. */
+  readonly effects: EffectHandover | undefined
   /** The save is sent when both are true. */
   isPacked: boolean
   isCommitted: boolean
@@ -99,12 +93,9 @@ export class SaveSession implements SaveStatus {
    * - `over`: the save session has ended, or another shard continues it.
    */
   state: SaveStatus['state'] = 'open'
-  acceptedTick: number | undefined
   room = NO_ROOM
   world: SaveSessionWorld | undefined
   readonly ticks: SessionTicks
-  /** The tick before the first change that no save has yet. */
-  #changedAfter: number | undefined
   /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
   #replaced: Pending | undefined
   /** The contents of the earlier tick to which an ended room reverts, if that is newer than its last save. */
@@ -151,9 +142,9 @@ export class SaveSession implements SaveStatus {
     return this.#dueMs !== NEVER || this.#pending !== undefined
   }
 
-  /** The database has all changes up to this tick. Undefined if it has all. */
-  get #unsavedAfter(): number | undefined {
-    return this.#replaced?.unsavedAfter ?? this.#pending?.unsavedAfter ?? this.#changedAfter
+  /** The tick of the newest save that has begun. */
+  get savingTick(): number {
+    return this.#pending?.tick ?? this.ticks.saved
   }
 
   /** The rows that this session has locked, by key. A released row is listed until the database confirms the save that unlocks it. */
@@ -165,13 +156,11 @@ export class SaveSession implements SaveStatus {
   doubt(): void {
     if (this.state !== 'open') return
     this.state = 'doubted'
-    this.#acceptUpTo(this.ticks.newest)
     this.#saveWithin(0)
   }
 
-  #acceptUpTo(tick: number | undefined): void {
-    this.#isRunNoted &&= tick === this.acceptedTick
-    this.acceptedTick = tick
+  saveNow(): void {
+    if (this.state !== 'lost' && this.state !== 'over') this.#saveWithin(0)
   }
 
   /** Adds a row that the database has given to this save session. Without content, it is freed again. */
@@ -193,7 +182,6 @@ export class SaveSession implements SaveStatus {
   write(key: string, content?: Content, withinMs = this.#usualWaitMs): void {
     const row = this.#rows.get(key)
     if (row === undefined) return
-    this.#changedAfter ??= this.ticks.newest
     if (content === undefined && this.#dueMs !== NEVER) return
     // Ties in a leaderboard go by the order of a save's rows, so a new score moves its row to the end.
     if (content !== undefined && scoresOf(content) !== scoresOf(row.content) && this.#rows.delete(key))
@@ -247,9 +235,7 @@ export class SaveSession implements SaveStatus {
 
   /** Begins a save if a save is due. Call this before the tick goes to the standbys. */
   endTick(tick: number): void {
-    if (this.world?.dueTick !== undefined) this.#changedAfter ??= this.ticks.newest
-    this.ticks.newest = tick
-    if (this.#pending !== undefined || this.#dueMs === NEVER) return
+    if (this.#pending !== undefined || this.#dueMs === NEVER || this.id === undefined) return
     const nowMs = this.#host.nowMs()
     if (nowMs < this.#dueMs || (this.world !== undefined && nowMs < this.world.notBeforeMs)) return
     this.#begin(tick)
@@ -283,20 +269,19 @@ export class SaveSession implements SaveStatus {
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
-    const [ofEnd, leavers] = [this.#last?.effects?.forSave(), this.room.leaverEffects?.()]
+    const handover = this.room.effects?.()
     // An abandoned room has no effects any more, but its last save repeats the rows of the replaced one.
-    const effects = ofEnd ?? leavers?.forSave() ?? this.#replaced?.save.effects ?? []
+    const effects = (this.#last?.effects ?? handover)?.forSave() ?? this.#replaced?.save.effects ?? []
     const save = {
       ...(this.#last?.save ?? this.#draw()),
       rows,
       ...(effects.length > 0 && { effects }),
     }
-    const [waiters, unsavedAfter] = [this.#waiters.splice(0), this.#changedAfter]
-    const pending = { save, tick, waiters, unsavedAfter, leavers, isPacked: world === undefined, isCommitted: false }
+    const waiters = this.#waiters.splice(0)
+    const pending = { save, tick, waiters, effects: handover, isPacked: world === undefined, isCommitted: false }
     this.#pending = pending
-    this.#changedAfter = undefined
     this.#dueMs = NEVER
-    const leftOut = ofEnd === undefined ? effects.map(({ id }) => id) : 'all'
+    const leftOut = this.#last === undefined ? effects.map(({ id }) => id) : 'all'
     world?.pack((content) => this.#packed(pending, world.key, content), leftOut)
   }
 
@@ -339,18 +324,16 @@ export class SaveSession implements SaveStatus {
     const reclaims = [...this.#rows.values()].flatMap(({ key, hold, content }) => (content ? { key, hold } : []))
     pending.save = { ...pending.save, reclaims }
     if (this.state === 'open') this.state = 'doubted'
-    if (this.state === 'doubted') this.#acceptUpTo(this.acceptedTick ?? this.ticks.newest)
     this.#send(pending)
   }
 
   #evicted({ waiters }: Pending, { lastSave, gone }: Eviction): void {
     if (this.#replaced?.save.id === lastSave) {
+      this.#savedUpTo(this.#replaced.tick)
       this.#replaced = undefined
-      this.#acceptUpTo(this.#unsavedAfter)
     }
     if (this.state === 'ending' || gone.includes(this.world?.key ?? '')) return this.stop('lost')
     this.#gone = { keys: gone, lastSave: this.#saves - this.#known.toReversed().indexOf(lastSave) }
-    this.#changedAfter = this.#unsavedAfter
     this.#dropPending()
     this.#waiters.unshift(...waiters)
     for (const row of this.#rows.values()) row.isChanged = true
@@ -358,9 +341,14 @@ export class SaveSession implements SaveStatus {
     for (const key of gone) if (this.#rows.get(key)?.isLeft === false) this.room.onGone(key)
   }
 
+  #savedUpTo(tick: number): void {
+    this.ticks.saved = tick
+    this.#isRunNoted = false
+  }
+
   #dropPending(): void {
     this.#sender.cancel()
-    this.#pending?.leavers?.cancel()
+    this.#pending?.effects?.cancel()
     this.#pending = undefined
   }
 
@@ -381,13 +369,11 @@ export class SaveSession implements SaveStatus {
     return true
   }
 
-  #confirmed({ save, tick, waiters, leavers }: Pending): void {
-    if (this.state !== 'ending') this.ticks.saved = tick
-    this.#isRunNoted = false
+  #confirmed({ save, tick, waiters, effects }: Pending): void {
+    this.#savedUpTo(this.state === 'ending' ? ALL_TICKS : tick)
     this.#pending = undefined
     this.#replaced = undefined
     this.#known = [save.id]
-    this.#acceptUpTo(undefined)
     for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
     this.#owned.confirmed(save.rows)
     for (const { resolve } of waiters) resolve()
@@ -397,7 +383,8 @@ export class SaveSession implements SaveStatus {
       return this.#last?.confirmed()
     }
     this.state = 'open'
-    leavers?.saved()
+    effects?.saved()
+    if (effects?.isIncomplete === true) this.#saveWithin(0)
     this.room.onNews()
   }
 
@@ -412,25 +399,23 @@ export class SaveSession implements SaveStatus {
   ): LastSave | undefined {
     if (how === 'elsewhere') return void this.#handOver()
     if (this.state === 'ending' || this.state === 'lost' || this.state === 'over') return undefined
-    if (this.id === undefined) return void this.stop('over')
-    // No tick has looked at what the last hooks have done to the world.
-    if (this.world !== undefined) this.#changedAfter ??= this.ticks.newest
-    const earlier = fallback !== undefined && this.#lacks(fallback.tick) ? fallback : undefined
-    // Without an outbox, a world's effects run before its last save, which would otherwise keep them until it wakes.
-    if (this.world === undefined || earlier !== undefined || this.#host.carriesEffects?.() === true)
-      this.#acceptUpTo(earliest(this.acceptedTick, this.#unsavedAfter))
+    if (this.id === undefined) {
+      // The room has never loaded a row, so no save can undo its ticks.
+      this.#savedUpTo(ALL_TICKS)
+      return void this.stop('over')
+    }
+    const earlier = fallback !== undefined && fallback.tick > this.#sentTick ? fallback : undefined
     const parts = { session: this, host: this.#host, send: () => this.#sendLast() }
     const [run] = earlier?.stateTables.rowsOf(RUN) ?? []
     const drawn = { ...this.#draw(), ...(run && { known: knownSavesOf(run) }) }
-    const last = this.#end(new LastSave(drawn, parts, waitsForCommit && this.acceptedTick !== undefined), how)
+    const last = this.#end(new LastSave(drawn, parts, waitsForCommit), how)
     if (earlier !== undefined) this.#revertTo(earlier)
     return waitsForCommit ? last : void last.start()
   }
 
-  /** Whether changes up to this tick may be missing from the database, and from the save that is under way. */
-  #lacks(tick: number): boolean {
-    if (this.#pending?.isPacked === true) return (this.#changedAfter ?? tick) < tick
-    return this.state === 'inherited' || (this.#unsavedAfter ?? tick) < tick
+  /** The tick of the newest save that may reach the database. */
+  get #sentTick(): number {
+    return this.#pending?.isPacked === true ? this.#pending.tick : this.ticks.saved
   }
 
   #revertTo({ tick, stateTables, contents }: PreparedSave): void {
@@ -447,14 +432,13 @@ export class SaveSession implements SaveStatus {
     this.#last = last
     this.state = 'ending'
     if (pending?.isPacked === true) this.#replaced = pending
-    else this.#changedAfter = pending?.unsavedAfter ?? this.#changedAfter
     // This save replaces the one that is under way, which may never arrive.
     this.#waiters.unshift(...(pending?.waiters ?? []))
     this.#dropPending()
     this.#dueMs = this.#host.nowMs()
     last.isDropping = how === 'dropping'
     if (last.isDropping) {
-      this.ticks.reverted = this.#changedAfter
+      this.ticks.reverted = this.#replaced?.tick ?? this.ticks.saved
       this.world = undefined
       for (const { reject } of this.#waiters.splice(0)) reject(unconfirmed('over'))
     }
@@ -478,10 +462,7 @@ export class SaveSession implements SaveStatus {
   /** Writes nothing more. */
   stop(state: 'lost' | 'over'): void {
     if (this.state === 'lost' || this.state === 'over') return
-    // A refused room that has not ended yet can save nothing that it still does.
-    const openAfter = this.state === 'ending' ? undefined : this.ticks.newest
-    if (state === 'lost')
-      this.ticks.reverted = earliest(this.ticks.reverted, this.#unsavedAfter, this.acceptedTick, openAfter)
+    if (state === 'lost') this.ticks.reverted = this.ticks.saved
     this.state = state
     for (const { reject } of [...(this.#pending?.waiters ?? []), ...this.#waiters.splice(0)]) reject(unconfirmed(state))
     this.#dropPending()
@@ -492,11 +473,8 @@ export class SaveSession implements SaveStatus {
     this.room.onNews()
   }
 
-  /**
-   * Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. Pass the
-   * copy's tick as `doubtedAfter` unless the copy is certain to be current.
-   */
-  inherit(stateTables: Rows, contentOf: (key: string) => Content, doubtedAfter?: number): void {
+  /** Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. */
+  inherit(stateTables: Rows, contentOf: (key: string) => Content): void {
     const [run] = stateTables.rowsOf(RUN)
     if (run === undefined) return
     this.#saves = run.saves ?? knownSavesOf(run).length
@@ -510,16 +488,7 @@ export class SaveSession implements SaveStatus {
     this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = knownSavesOf(run)
-    this.ticks.saved = run.savedTick
-    this.acceptedTick = run.acceptedTick ?? doubtedAfter
-    // If this copy is refused, its leavers' effects must not run. An ended match has `acceptedTick` for that.
-    const isEnded = hasEnded(stateTables)
-    const effects = isEnded ? [] : stateTables.rowsOf(EFFECTS)
-    this.#changedAfter = earliest(
-      // A world may have changed in any tick since its last save. An ended match has noted which effects wait for a save.
-      this.world && (isEnded ? run.acceptedTick : this.ticks.saved),
-      ...effects.filter((one) => isUnsaved(one, this.ticks.saved ?? -1)).map(({ tick }) => tick - 1),
-    )
+    this.ticks.saved = savedTickOf(stateTables) ?? 0
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
   }
@@ -535,14 +504,14 @@ export class SaveSession implements SaveStatus {
   }
 
   #runNote(): StateNote {
-    const { id = '', room, acceptedTick } = this
-    const savedTick = this.ticks.saved
+    const { id = '', room, ticks } = this
+    const savedTick = ticks.saved === ALL_TICKS ? undefined : ticks.saved
     return RUN.noteOf({
       id,
       known: this.#known,
       savedFields: room.savedFields,
       saves: this.#saves,
-      acceptedTick,
+      acceptedTick: savedTick,
       savedTick,
     })
   }
@@ -562,11 +531,6 @@ export class SaveSession implements SaveStatus {
       }
     }
   }
-}
-
-function earliest(...ticks: (number | undefined)[]): number | undefined {
-  const known = ticks.filter((tick) => tick !== undefined)
-  return known.length === 0 ? undefined : Math.min(...known)
 }
 
 function scoresOf(content: Content | undefined): string {

@@ -8,7 +8,6 @@ import { NetError } from '@tickmesh/shared'
 import type { Log } from '../../log/log-line.ts'
 import { deliveryNamesOf, isPersistent } from '../../room/api/check-rules.ts'
 import type { EffectDispatcher } from '../../room/effects/effect-dispatcher.ts'
-import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN } from '../../room/state/save-session-state.ts'
 import { AccountResolver, type IdentityParts } from '../../store/account-resolver.ts'
@@ -121,7 +120,6 @@ export class Saves {
     this.absentShards = new AbsentShards({ database: unwatched, log, mayAct, runs, nowMs: () => timer.nowMs() })
     this.#host = {
       blamed: this.blamed,
-      carriesEffects: () => this.outbox.takesEffects,
       database: this.database,
       unwatched,
       region: options.region,
@@ -252,9 +250,7 @@ export class Saves {
     const run = new SaveSession(this.#host, 1)
     const { contents, problem, stateTables } = lastSaveOfCopy(copy)
     this.#runs.set(run, new SaveRowLoader(run, this.#host))
-    // An ended match has noted which of its effects wait for its last save.
-    const doubtedAfter = hasEnded(stateTables) ? undefined : (stateTables.rowsOf(RUN)[0]?.savedTick ?? -1)
-    run.inherit(stateTables, (key) => contents?.get(key) ?? WORLD_ROW, doubtedAfter)
+    run.inherit(stateTables, (key) => contents?.get(key) ?? WORLD_ROW)
     const lastSave = run.finish(contents === undefined ? 'dropping' : 'saving', true)
     return { save: run, lastSave, problem, stateTables }
   }

@@ -1,22 +1,29 @@
-/** Follows a room's ticks for its save session, also where they jump. It outlives the room, and does not refer to it. */
+/** Which of a room's ticks are saved. It outlives the room, and does not refer to it. */
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
+import { hasEnded } from '../../room/lifecycle/closing-state.ts'
+import type { Rows } from '../../room/state/replicated-state-api.ts'
+import { RUN } from '../../room/state/save-session-state.ts'
+
+export const ALL_TICKS = Number.POSITIVE_INFINITY
+
+/** The database is known to have the copy's match up to this tick. Undefined if the match has no save session. */
+export function savedTickOf(copy: Rows): number | undefined {
+  const [run] = copy.rowsOf(RUN)
+  if (run === undefined) return undefined
+  return hasEnded(copy) ? (run.acceptedTick ?? ALL_TICKS) : (run.savedTick ?? 0)
+}
 
 export class SessionTicks implements RoomFeature {
-  /** The room's newest complete tick. */
-  newest = 0
-  /** The tick of the last confirmed save, or at which the room began. Undefined if a copy does not say. */
-  saved: number | undefined = 0
+  /** The tick of the last confirmed save, or at which the room began. `ALL_TICKS` after the last save. */
+  saved = 0
   reverted: number | undefined
+  #resumedTick = 0
 
   continued(tick: number): void {
-    this.newest = tick
+    this.#resumedTick = tick
   }
 
   woke(): void {
-    this.saved = this.newest
-  }
-
-  skipped(_from: number, to: number): void {
-    this.newest = to
+    this.saved = this.#resumedTick
   }
 }

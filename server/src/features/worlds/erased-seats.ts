@@ -50,7 +50,7 @@ function erasedSeatsIn(notes: readonly StateNote[], isErased: IsErased): SavedSe
 }
 
 /** The rules may have the player's id in their state. Its time is over, so it leaves when the room wakes. */
-function anonymous({ seat, who: { id }, team }: SavedSeat): SavedSeat {
+function anonymous({ seat, who: { id }, team, leavesWith }: SavedSeat): SavedSeat {
   const who = { id, identity: { id: `erased-${seat}`, isGuest: true }, options: {} }
-  return { seat, who, attributes: {}, team, graceMs: 0, awaySinceMs: 0, isErased: true }
+  return { seat, who, attributes: {}, team, graceMs: 0, awaySinceMs: 0, isErased: true, leavesWith }
 }

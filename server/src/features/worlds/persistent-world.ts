@@ -60,6 +60,7 @@ const CUT_LINES: readonly (readonly [readonly ConversionOutcome['fate'][], 'info
     'world-set-aside',
     `some things of the world do not fit this version. ${KEPT}. These are set aside`,
   ],
+  [['evicted'], 'warn', 'seats-evicted', 'saved seats do not fit this version, so their players leave. These go'],
   [['dropped'], 'info', 'world-dropped', 'rules.upgrade has deleted things of the world'],
   [['returned'], 'info', 'world-returned', 'things that were set aside have returned'],
 ]
@@ -82,13 +83,8 @@ export class PersistentWorld implements SaveSessionWorld {
   #hadPlayers = false
   #isAsked = false
   #hasWarned = false
-  /** The newest tick in which the pending effects have changed. */
-  #effectTick = 0
-  /** The `#effectTick` for which a save was last requested. */
-  #hurriedTick = 0
   /** The tick of the newest save that has begun. */
   #packedTick = Number.NEGATIVE_INFINITY
-  #effectsRevision = 0
   /** The ids of the pending effects that the save puts into the outbox. */
   #leftOut: readonly string[] | 'all' = []
   #last: IncrementalWork<Content> | 'unfit' | undefined
@@ -118,10 +114,6 @@ export class PersistentWorld implements SaveSessionWorld {
     }
   }
 
-  get hasEffects(): boolean {
-    return this.#parts.effects.size > 0
-  }
-
   /** True if a logged tick may be impossible to save, as after a rollback. */
   get mayRevert(): boolean {
     return this.needsWayBack || this.#parts.closePolicy.reason === UNFIT
@@ -140,7 +132,6 @@ export class PersistentWorld implements SaveSessionWorld {
     // At the last tick, even an unchanged world is saved, so that it wakes with a new count.
     if (this.dueTick === undefined && (tick >= LAST_TICK || this.#hasChanged(tick)))
       this.dueTick = tick + Math.round((WORLD_SAVE_AFTER_MS * match.game.tickRate) / 1000)
-    this.#watchEffects(tick)
     // An empty room ends soon, and then has no standbys. A new world is saved at once, so that `onCreate` runs only once.
     const isUrgent = (this.#hadPlayers && players.length === 0 && this.dueTick !== undefined) || tick === 1
     this.#hadPlayers = players.length > 0
@@ -149,16 +140,7 @@ export class PersistentWorld implements SaveSessionWorld {
     return true
   }
 
-  #watchEffects(tick: number): void {
-    const { effects } = this.#parts
-    if (effects.revision !== this.#effectsRevision) this.#effectTick = tick
-    this.#effectsRevision = effects.revision
-    if (!this.mayRevert || this.#effectTick === this.#hurriedTick) return
-    this.#hurriedTick = this.#effectTick
-    for (const effect of effects.pending) this.#saveSoon(effect.tick)
-  }
-
-  /** Call this when an effect or an answer waits for a save of `tick`. They cause at most one save a second. */
+  /** Call this when an answer waits for a save of `tick`. Answers cause at most one save a second. */
   #saveSoon(tick: number): void {
     if (tick <= this.#packedTick) return
     const { match } = this.#parts

@@ -1,13 +1,14 @@
 /**
  * Lets seats outlast the sleep of a persistent room. A seat is saved with the world if the rules have set its grace period.
- * Its player does not leave when the room goes to sleep, and is away when the room wakes.
+ * Its player does not leave when the room goes to sleep, and is away when the room wakes. A seat that has expired, or
+ * does not fit the new version, leaves in the first tick.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
-import { continuePresses } from '../../room/match/seat-presence.ts'
+import { continuePresses, lendEntities } from '../../room/match/seat-presence.ts'
 import type { GracePeriods } from '../../room/players/grace-periods.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { PlayerTeams } from '../../room/players/player-team.ts'
@@ -25,8 +26,12 @@ export interface SavedSeatsParts {
   readonly closePolicy: Pick<RoomClosePolicy, 'reason'>
   readonly options: PlayersOptions
   readonly teams: PlayerTeams
-  /** It has no world if the match began before its rules had `lasting`. */
-  readonly run: { readonly world: unknown }
+  readonly rules: { readonly keepEntities?: boolean }
+  readonly saves: {
+    /** It has no world if the match began before its rules had `lasting`. */
+    readonly run: { readonly world: unknown }
+    readonly characters: { attach(player: ServerPlayer): unknown } | undefined
+  }
 }
 
 const ADMITTED_AGAIN: CloseReason = { code: 'NOT_READY', message: 'The room has woken with saved seats.' }
@@ -36,8 +41,9 @@ export class SavedSeats implements RoomFeature, StateOwner {
   readonly state = SAVED_SEATS
   readonly #rows = new ReplicatedTable(SAVED_SEATS)
   readonly #parts: SavedSeatsParts
-  readonly #joinedMs = new WeakMap<ServerPlayer, number | undefined>()
   #waiting: ServerPlayer[] = []
+  /** The rows with `leavesWith`. */
+  readonly #evicted: SavedSeat[] = []
   /** True once the server has said that it stops. `room.close()` then only hurries the room's sleep. */
   isDraining = false
 
@@ -60,16 +66,13 @@ export class SavedSeats implements RoomFeature, StateOwner {
 
   /** Call this when the rules close the room. All players then leave. */
   endMatch(): void {
-    if (!this.isDraining) for (const { seat } of this.#rows.values()) this.#rows.delete(seat)
-  }
-
-  admitted(player: ServerPlayer): void {
-    this.#joinedMs.set(player, this.#wallMs)
+    if (this.isDraining) return
+    for (const { seat, leavesWith } of this.#rows.values()) if (leavesWith === undefined) this.#rows.delete(seat)
   }
 
   stored(): void {
     const { seats, graces, closePolicy } = this.#parts
-    if (graces.ofRoom.size + graces.ofPlayers.size + this.#rows.size === 0 || this.#parts.run.world === undefined)
+    if (graces.ofRoom.size + graces.ofPlayers.size + this.#rows.size === 0 || this.#parts.saves.run.world === undefined)
       return
     const mayAdd = closePolicy.reason === undefined || this.isDraining
     for (let i = 0; i < seats.players.length; i++) {
@@ -81,6 +84,8 @@ export class SavedSeats implements RoomFeature, StateOwner {
   }
 
   #needsRow({ id, seated, who }: ServerPlayer): boolean {
+    // A room with characters frees them when it sleeps, so it cannot keep their seats.
+    if (this.#parts.saves.characters !== undefined) return false
     return seated && who.isBot !== true && (this.#parts.graces.setByRules(id) ?? 0) > 0
   }
 
@@ -114,7 +119,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
       graceMs: this.#graceOf(player),
       roomGraceMs: graces.ofRoom.get(0)?.ms,
       awaySinceMs: away ? (known?.awaySinceMs ?? this.#wallMs - awayMs) : undefined,
-      joinedMs: known?.joinedMs ?? this.#joinedMs.get(player),
+      joinedMs: known === undefined ? player.who.joinedMs : known.joinedMs,
     })
   }
 
@@ -149,12 +154,10 @@ export class SavedSeats implements RoomFeature, StateOwner {
   /** Seats the saved players who have no session: all of them, if the room has slept. */
   adopt(arrival: ResumeContext): void {
     this.#rows.adopt(arrival)
-    for (const player of this.#parts.seats.players) {
-      const row = this.#rows.get(player.seat)
-      if (row?.who.id === player.id) this.#joinedMs.set(player, row.joinedMs)
-    }
     const sessions = arrival.stateTables.of(SESSIONS)
-    const rows = [...this.#rows.values()].filter(({ seat }) => !sessions.has(seat))
+    const all = [...this.#rows.values()]
+    this.#evicted.push(...all.filter(({ leavesWith }) => leavesWith !== undefined))
+    const rows = all.filter(({ seat, leavesWith }) => leavesWith === undefined && !sessions.has(seat))
     if (rows.length === 0) return
     const { seats } = this.#parts
     // These clients got seats before the saved seats were loaded, so the room admits them again.
@@ -174,9 +177,22 @@ export class SavedSeats implements RoomFeature, StateOwner {
     for (const { connection } of this.#waiting.splice(0)) connection.client.admitAgain?.()
   }
 
+  evict(): void {
+    while (this.#evicted.length > 0) this.#evict(this.#evicted.shift() as SavedSeat)
+  }
+
+  #evict(row: SavedSeat): void {
+    const { match, seats, rules } = this.#parts
+    const { seat, who, attributes, leavesWith = [] } = row
+    lendEntities(match.sim, seat, leavesWith, rules.keepEntities === true, () =>
+      seats.evict(seat, who, SLEPT, (player) => this.#prepare(player, row, attributes)),
+    )
+    this.#rows.delete(seat)
+  }
+
   #seat(row: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
-    const { seat, who, team, graceMs, awaySinceMs, isErased } = row
-    const { match, seats, teams, graces, options } = this.#parts
+    const { seat, who, graceMs, awaySinceMs, joinedMs } = row
+    const { match, seats, graces, options } = this.#parts
     graces.set(who.id, graceMs)
     if (graces.ofRoom.size === 0) graces.set(undefined, row.roomGraceMs)
     // After a crash, it is not known when a connected player has gone. Its time begins now.
@@ -185,11 +201,21 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const sinceTick = match.tick
     const session = { ...newSession(seat, who), played: true }
     const pass = options.makeToken(session, () => player)
-    const player: ServerPlayer = seats.restore(seat, { ...who, pass }, session, { reason: SLEPT, untilMs, sinceTick })
-    this.#joinedMs.set(player, row.joinedMs)
+    const player: ServerPlayer = seats.restore(seat, { ...who, joinedMs, pass }, session, {
+      reason: SLEPT,
+      untilMs,
+      sinceTick,
+    })
     continuePresses(match.sim, player)
+    this.#prepare(player, row, attributes)
+  }
+
+  #prepare(player: ServerPlayer, { team, isErased }: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
+    const { teams, saves } = this.#parts
     if (isErased !== true) player.attributes.adopt(attributes)
     teams.enter(player, team)
+    // Loading its real character would remove the player from the room that it may play in.
+    saves.characters?.attach(player)
   }
 }
 

@@ -9,6 +9,7 @@ import { NetError } from '@tickmesh/shared'
 import {
   crc32,
   decodeControl,
+  type EvictedSeats,
   encodeControl,
   gameFromDescription,
   type IncrementalWork,
@@ -32,7 +33,6 @@ import {
 import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
-import { ROOM_GRACE } from '../../room/players/grace-periods.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
 import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
 import type { Content } from '../../store/store-api.ts'
@@ -115,20 +115,15 @@ export function* lineOf(bytes: Uint8Array): IncrementalWork<string> {
 }
 
 /** Returns the world in this version of the game, with only its saved seats. A world in pieces needs their text as its `data`. Throws JOIN_REFUSED with the cause. */
-export function readWorld(next: NextVersion, content: Content, wallMs?: number): RoomReplica {
-  return runToCompletion(readWorldInSteps(next, content, wallMs))
+export function readWorld(next: NextVersion, content: Content): RoomReplica {
+  return runToCompletion(readWorldInSteps(next, content))
 }
 
-/** Without `wallMs`, the time since 1970, no seat counts as expired. */
-export function* readWorldInSteps(
-  next: NextVersion,
-  { version, data }: Content,
-  wallMs = Number.NEGATIVE_INFINITY,
-): IncrementalWork<RoomReplica> {
+export function* readWorldInSteps(next: NextVersion, { version, data }: Content): IncrementalWork<RoomReplica> {
   if (version > IN_PIECES) refuse(`it has format ${version}, but this Tickmesh knows only up to ${IN_PIECES}`)
   try {
     if (version < OLDEST_FORMAT) throw new Error(`there is no format ${version}`)
-    return yield* converted(next, yield* keyframeOf(data), wallMs)
+    return yield* converted(next, yield* keyframeOf(data))
   } catch (error) {
     return error instanceof UpgradeRefusal
       ? refuse(`it does not fit this version of the game, because ${error.message}`)
@@ -171,7 +166,7 @@ function* bytesOfLine(line: string): IncrementalWork<Uint8Array> {
   return bytes.subarray(0, length)
 }
 
-function* converted(next: NextVersion, keyframe: MovingRoom, wallMs: number): IncrementalWork<RoomReplica> {
+function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<RoomReplica> {
   const origin = originOf(next.game, keyframe)
   const { from } = origin
   const game = gameFromDescription(from)
@@ -180,43 +175,33 @@ function* converted(next: NextVersion, keyframe: MovingRoom, wallMs: number): In
   yield 0
   yield* old.reading
   const { sim, book } = old.match
-  // An expired seat is still owed its `onLeave`, if the rules have one.
-  if (next.rules.onLeave === undefined) dropExpiredSeats(old, wallMs)
   const savedSeats = old.stateTables.of(SAVED_SEATS)
+  // The conversion finds the players' attributes here.
+  for (const { seat, who, attributes, isErased } of savedSeats.values())
+    if (isErased !== true) book.players.set(seat, { seat, id: who.id, attributes })
   // This comes first, so that the entities of players who have gone cannot make the conversion fail.
   for (let seat = 1; seat <= from.maxPlayers; seat++) {
-    const saved = savedSeats.get(seat)
-    if (saved !== undefined) {
-      refuseUnfitSeat(next, seat)
-      // The conversion finds the player's attributes here.
-      if (saved.isErased !== true) book.players.set(seat, { seat, id: saved.who.id, attributes: saved.attributes })
-      continue
-    }
-    if (!isPresent(sim, seat)) continue
+    if (savedSeats.has(seat) || !isPresent(sim, seat)) continue
     releaseEntities(sim, seat, next.rules.keepEntities === true)
     setPresent(sim, seat, false)
   }
   sim.settle()
   yield 0
-  return yield* upgradeReplica(next, { ...origin, isSaved: true, tick: countAnewIfDue(old) }, old)
+  const evicted: EvictedSeats = new Map()
+  const replica = yield* upgradeReplica(next, { ...origin, evicted, tick: countAnewIfDue(old) }, old)
+  markEvicted(replica, evicted, next.game.maxPlayers)
+  return replica
 }
 
-function dropExpiredSeats({ stateTables }: RoomReplica, wallMs: number): void {
-  const [ofRoom] = stateTables.rowsOf(ROOM_GRACE)
-  for (const { seat, awaySinceMs, graceMs = ofRoom?.ms } of stateTables.rowsOf(SAVED_SEATS)) {
-    if (awaySinceMs === undefined || graceMs === undefined) continue
-    if (awaySinceMs + graceMs <= wallMs) stateTables.of(SAVED_SEATS).delete(seat)
+/** These seats leave in the room's first tick. One that this version lacks has no player until then, so its row keeps all. */
+function markEvicted({ stateTables, match }: RoomReplica, evicted: EvictedSeats, maxPlayers: number): void {
+  const rows = stateTables.of(SAVED_SEATS)
+  for (const row of [...rows.values()]) {
+    const { seat, leavesWith = seat > maxPlayers ? (evicted.get(seat) ?? []) : undefined } = row
+    const attributes = (match.book.players.get(seat) ?? row).attributes as SavedSeat['attributes']
+    if (leavesWith !== undefined) rows.set(seat, { ...row, attributes, leavesWith })
+    else if (evicted.has(seat)) rows.set(seat, { ...row, graceMs: 0 })
   }
-}
-
-/** Refuses a version that cannot restore this seat. Otherwise its `onLeave`, which may refund a stake, would never run. */
-function refuseUnfitSeat({ game, rules }: NextVersion, seat: number): void {
-  if (seat <= game.maxPlayers && rules.character === undefined) return
-  const problem =
-    seat > game.maxPlayers ? `maxPlayers is now ${game.maxPlayers}` : 'a game with characters keeps no seats'
-  throw new UpgradeRefusal(
-    `seat ${seat} is saved with it, but ${problem}. Wake it with the earlier version, and end its seats there with room.close()`,
-  )
 }
 
 /** A world that has used up its ticks wakes at tick 1. Its timers keep their time. Returns the tick of the world. */

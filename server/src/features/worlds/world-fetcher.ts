@@ -1,17 +1,19 @@
 /** Gets the text of a world whose row a room has taken. A large world takes several requests, so that each is answered in time. */
 import type { Content, Hold, Store } from '../../store/store-api.ts'
-import { PIECE_LETTERS, PIECES_PER_READ, type Pieces, piecesOf } from '../../store/world-pieces.ts'
+import { CHAIN_LETTERS, PIECE_LETTERS, PIECES_PER_READ, type Pieces, piecesOf } from '../../store/world-pieces.ts'
 
 const RETRY_MS = 250
 /** Without an answer for this long, the room gives up. */
 const SILENT_MS = 4_000
 
 export class WorldFetcher {
-  /** `unavailable`: the database does not answer, or another room has got the row. */
+  /** `unavailable`: the database does not answer, another room has got the row, or an erasure has replaced it. */
   result: Content | 'unavailable' | undefined
   readonly #database: Store
   readonly #hold: Hold
   readonly #version: number
+  /** The row begins with a checksum, or with the id of its chain. */
+  readonly #head: string
   /** Undefined if the row has the text itself. */
   readonly #pieces: Pieces | undefined
   readonly #texts: string[]
@@ -22,6 +24,7 @@ export class WorldFetcher {
     this.#database = database
     this.#hold = hold
     this.#version = row.version
+    this.#head = row.data.slice(0, CHAIN_LETTERS)
     this.#pieces = piecesOf(row)
     this.#texts = this.#pieces === undefined ? [row.data] : []
     if (this.#pieces === undefined && row.isCut !== true) this.result = row
@@ -45,7 +48,8 @@ export class WorldFetcher {
     const [pieces, from] = [this.#pieces, this.#texts.length]
     const count = pieces === undefined ? 1 : Math.min(PIECES_PER_READ, pieces.count - from)
     this.#isAsking = true
-    this.#database.ask('readPieces', { ...this.#hold, chain: pieces?.chain, from, count }, (answer) => {
+    const request = { ...this.#hold, head: this.#head, chain: pieces?.chain, from, count }
+    this.#database.ask('readPieces', request, (answer) => {
       this.#isAsking = false
       if (!answer.ok || this.result !== undefined) return
       if (answer.result === null) return this.cancel()

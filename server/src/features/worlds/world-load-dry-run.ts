@@ -13,18 +13,18 @@ import { packWorld, readWorld, withWayBack } from './stored-world.ts'
 export type WorldDryRun =
   | {
       readonly verdict: 'same' | 'converted' | 'cut'
-      /** What this version would set aside or drop. What was aside before, and stays aside, does not count. */
+      /** What this version would set aside, drop or evict. What was aside before, and stays aside, does not count. */
       readonly cuts: readonly ConversionOutcome[]
       /** What this version would save next. */
       readonly content: Content
     }
   | { readonly verdict: 'refused'; readonly cause: string }
 
-export function dryRunWorld(next: NextVersion, saved: Content, wallMs?: number): WorldDryRun {
+export function dryRunWorld(next: NextVersion, saved: Content): WorldDryRun {
   try {
-    const replica = readWorld(next, saved, wallMs)
+    const replica = readWorld(next, saved)
     const { hasChanged = false, cuts: all = [] } = replica.conversion ?? {}
-    const cuts = all.filter(({ fate }) => fate === 'aside' || fate === 'dropped')
+    const cuts = all.filter(({ fate }) => fate !== 'waiting' && fate !== 'returned')
     const verdict = cuts.length > 0 ? 'cut' : hasChanged ? 'converted' : 'same'
     return { verdict, cuts, content: contentOf(next, replica) }
   } catch (error) {

@@ -84,8 +84,7 @@ export class WorldLoader {
     const { result } = fetcher
     if (result === undefined) return
     if (result === 'unavailable') return this.#refuse(databaseUnavailable().reason, Number.NEGATIVE_INFINITY)
-    const wallMs = options.wallMs?.() ?? options.clock.nowMs()
-    const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result, wallMs)
+    const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result)
     this.#state = { name: 'reading', job: options.slicedJobs.start(this.#loads.converting(this.#world.key, work)) }
   }
 

@@ -3,13 +3,12 @@
  * copy's pending effects. As in a room, the effects of unsaved ticks wait for that save.
  */
 import type { Saves } from '../../features/saves/saves.ts'
+import { savedTickOf } from '../../features/saves/session-ticks.ts'
 import { effectFunctionsOf } from '../../room/effects/packed-answer.ts'
 import { EFFECTS, type PendingEffect } from '../../room/effects/replicated-side-effects.ts'
 import { type EffectsOptions, SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import { RoomEnding } from '../../room/lifecycle/room-ending.ts'
-import type { Rows } from '../../room/state/replicated-state-api.ts'
-import { RUN } from '../../room/state/save-session-state.ts'
 import type { ParkReason } from '../../store/outbox-api.ts'
 import type { HostedGames } from '../hosted-games.ts'
 import { openCopy, type UnreadCopy } from './unread-copy.ts'
@@ -65,12 +64,4 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
   )
   ending.start()
   return { id, hooks, effects, ending }
-}
-
-/** The database is known to have the changes up to this tick. Undefined if the match has no save session. */
-function savedTickOf(copy: Rows): number | undefined {
-  const [run] = copy.rowsOf(RUN)
-  if (run === undefined) return undefined
-  // Copies of releases up to 0.7.0 lack it. Those releases have let an ended match's effects out already.
-  return run.savedTick ?? (hasEnded(copy) ? (run.acceptedTick ?? Number.POSITIVE_INFINITY) : -1)
 }

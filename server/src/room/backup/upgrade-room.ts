@@ -6,6 +6,7 @@
 import {
   type CompiledGame,
   describeGame,
+  type EvictedSeats,
   type GameDescription,
   gameFromDescription,
   type IncrementalWork,
@@ -27,6 +28,7 @@ import { checkedAttributes } from '../match/attribute-limits.ts'
 import { PRIVATE_STATE, rolledBack } from '../match/private-state.ts'
 import type { Keyframe, TickRecord } from '../match/standby-stream.ts'
 import { forgetSaid, SESSIONS } from '../players/session-state.ts'
+import { SAVED_SEATS } from '../seats/saved-seats-state.ts'
 import { asideAtTickRate, convertTickRate } from './convert-tick-rate.ts'
 import { descriptionIn, packHead, unpackHead } from './keyframe-header.ts'
 import { RoomReplica } from './room-replica.ts'
@@ -40,7 +42,7 @@ export interface NextVersion {
   readonly game: CompiledGame
   readonly rules: Pick<
     UntypedRules,
-    'upgrade' | 'state' | 'timers' | 'effects' | 'character' | 'savedFields' | 'lasting' | 'keepEntities' | 'onLeave'
+    'upgrade' | 'state' | 'timers' | 'effects' | 'character' | 'savedFields' | 'lasting' | 'keepEntities'
   >
   /** Only a server that saves has this code. The constructor throws UpgradeRefusal. */
   readonly ArrivingCharacters?:
@@ -152,8 +154,8 @@ export interface Origin {
   /** In a rollback: the values that replace the rules' own functions. */
   readonly back?: Uint8Array | undefined
   readonly level?: Uint8Array | undefined
-  /** True for a saved world. That of a running room lasts if its head says so. */
-  readonly isSaved?: boolean
+  /** Only for a saved world: gets the seats that do not fit. The world of a running room lasts if its head says so. */
+  readonly evicted?: EvictedSeats
   /** True for a match of this version that a former variant has computed. It needs no permission, and no function of the rules. */
   readonly isFormer?: boolean
   /** The tick after which the room goes on, if not that of the copy. */
@@ -214,7 +216,8 @@ export function* upgradeReplica(
   old: Pick<RoomReplica, 'head' | 'match' | 'stateTables'> & { readonly restsUntil?: number | undefined },
 ): IncrementalWork<RoomReplica> {
   const { game, rules } = next
-  const { from, back, isSaved = false, isFormer = false, tick = old.match.tick } = origin
+  const { from, back, evicted, isFormer = false, tick = old.match.tick } = origin
+  const isSaved = evicted !== undefined
   if (!(isSaved || isFormer || allowsUpgrade(next))) throw new UpgradeRefusal(NO_UPGRADE)
   const { stateTables } = old
   const own = isFormer ? {} : functionsOf(rules)
@@ -231,7 +234,11 @@ export function* upgradeReplica(
     theirRenames: origin.renamedFrom,
     rules,
     aside: aside && factor !== 1 ? asideAtTickRate(aside, factor) : aside,
+    evicted,
   })
+  if (isSaved && rules.character !== undefined)
+    for (const { seat } of stateTables.rowsOf(SAVED_SEATS))
+      conversion.evict(seat, 'a game with characters keeps no seats')
   if (factor !== 1) convertTickRate(stateTables, tick, factor)
   upgradeCalls(stateTables, next, conversion, tick)
   const { earlierState } = conversion.functions

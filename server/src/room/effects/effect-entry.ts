@@ -52,6 +52,8 @@ export interface RoomEntry extends Entry, PendingEffect {
   answering?: Answering | undefined
   /** True once a newer effect with its name and key is final. */
   isSuperseded?: boolean
+  /** True once a save has begun that puts it into the outbox. */
+  isInSave?: boolean
   /** True once it is done, or replaced. */
   isFinished?: boolean
 }

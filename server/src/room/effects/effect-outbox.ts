@@ -2,8 +2,8 @@
 import type { KeyedEffect, OutboxEffect, ParkReason } from '../../store/outbox-api.ts'
 import type { RoomEntry } from './effect-entry.ts'
 
-/** The effects of a room that has ended, or of the players who have left a running one. */
-export interface EndedEffects {
+/** The effects that a room gives to the outbox. */
+export interface RoomEffects {
   readonly game: string
   /** Those that the room keeps, oldest first. */
   pending(): readonly RoomEntry[]
@@ -11,10 +11,12 @@ export interface EndedEffects {
   whyParked(effect: RoomEntry): ParkReason | undefined
 }
 
-/** Moves `EndedEffects` into the outbox. */
+/** Moves `RoomEffects` into the outbox. */
 export interface EffectHandover {
   /** False if the database ends with this process. The room then keeps its effects. */
   readonly isPossible: boolean
+  /** True if the save lacks an effect, because another request was adding one with its name and key. */
+  readonly isIncomplete: boolean
   /** Call this when their save begins. Returns the rows that it must add, or undefined if it can add none. */
   forSave(): readonly OutboxEffect[] | undefined
   /** Call this when the database has confirmed that save. */
@@ -33,8 +35,8 @@ export interface EffectOutbox {
   /** The dispatcher's source for the rows that this process has claimed. */
   readonly claimed: object | undefined
   /** Adds effects that this process does not call any more. `done` gets the problem if that is not confirmed. */
-  keep(effects: EndedEffects, done: (problem?: string) => void): void
-  handoverOf(effects: EndedEffects): EffectHandover
+  keep(effects: RoomEffects, done: (problem?: string) => void): void
+  handoverOf(effects: RoomEffects): EffectHandover
   /**
    * Whether no older effect with this name and key can still leave the outbox. If one can, this begins to replace it.
    * Otherwise the caller must call the effect now.

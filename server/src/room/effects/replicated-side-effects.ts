@@ -9,7 +9,7 @@ import { ANY_DATA, COUNT, NAME, STRING, TIME } from '../state/state-change-valid
 /** An effect that is not done yet, as standbys know it. */
 export interface PendingEffect {
   readonly id: string
-  /** The tick that started the effect. The effect runs once all standbys have this tick. */
+  /** The tick that started the effect. The effect runs once this tick is logged and, if the room saves, saved. */
   readonly tick: number
   readonly name: string
   readonly data: unknown
@@ -19,15 +19,10 @@ export interface PendingEffect {
   readonly answerTo?: string | undefined
   /** The JSON of its `PackedAnswer`, from its arrival until its handler runs. */
   readonly answer?: string | undefined
-  /** True if `onLeave` has queued the effect, and it must commit with the save that frees the player's character. */
+  /** Unused. Stored matches of releases up to 0.9.0 have it. */
   readonly awaitsSave?: boolean | undefined
   /** Only with a key: when the effect was queued, in microseconds. Copies of releases up to 0.8.0 lack it. */
   readonly version?: number | undefined
-}
-
-/** Whether the effect must wait for a save after the one of `savedTick`. */
-export function isUnsaved({ awaitsSave, tick }: PendingEffect, savedTick: number): boolean {
-  return awaitsSave === true && tick > savedTick
 }
 
 export const EFFECTS = table<PendingEffect>({

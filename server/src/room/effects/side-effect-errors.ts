@@ -12,7 +12,7 @@ export const ANSWER_FAILED = 'answer-failed'
 export const SERVER_STOPPED = 'the server has stopped'
 
 /** What may have an effect after this server has stopped. `outbox`: the database has not confirmed that. */
-export type Heir = 'journal' | 'save' | 'world' | 'standbys' | 'outbox' | undefined
+export type Heir = 'journal' | 'save' | 'standbys' | 'outbox' | undefined
 
 type LostEffect = Pick<PendingEffect, 'name' | 'data' | 'key' | 'version'> & { readonly id?: string }
 
@@ -58,7 +58,6 @@ export function leftLine(room: string, effect: PendingEffect, to: Heir): LogLine
   }
   const fate = {
     save: 'belongs to a save that the database has not confirmed. If that save arrives, so does the effect. Otherwise its players go back to before it, so do not apply it by hand.',
-    world: 'is saved with its persistent room. It runs at the latest when that wakes, so do not apply it by hand.',
     standbys: 'is not done yet, and this shard stops. A standby delivers it, unless all its standbys stop, too.',
   }[to]
   return lostLine({ level: 'warn', event: STALE, room }, effect, fate)
@@ -94,5 +93,5 @@ export function tooManyEffects(name: string, how: string, oldest: Entry | undefi
 function stateOf({ running, failures }: Entry, runningMs: number): string {
   if (running) return `has been running for ${Math.round(runningMs / 1000)} s`
   if (failures > 0) return `has failed ${failures} times. The log says why: look for "effect-failed"`
-  return 'waits for its turn'
+  return 'waits for its turn, or for the database to save its tick'
 }

@@ -1,7 +1,7 @@
 /**
  * A room's table of pending effects: things that happen outside of the match, such as saving a score. Its copies have the
- * table, too. The room says which ticks are final, and the dispatcher calls their effects. After the room's end, the
- * database's outbox takes them. Without one, they stay here and in the room's copies until they succeed.
+ * table, too. The room says which ticks are final, and the dispatcher calls their effects. Each save of the room,
+ * and its end, moves them into the database's outbox. Without one, they stay here and in the room's copies until they succeed.
  */
 
 import { PARK_REASONS, type ParkReason } from '../../store/outbox-api.ts'
@@ -16,9 +16,9 @@ import { resultOwner } from './effect-calls.ts'
 import { EffectDispatcher } from './effect-dispatcher.ts'
 import type { Outcome, RoomEntry, RoomSource } from './effect-entry.ts'
 import { EffectIds } from './effect-ids.ts'
-import type { EffectHandover, EndedEffects } from './effect-outbox.ts'
+import type { EffectHandover, RoomEffects } from './effect-outbox.ts'
 import type { RepeatedEnd } from './repeated-end.ts'
-import { EFFECTS, isUnsaved, type PendingEffect } from './replicated-side-effects.ts'
+import { EFFECTS, type PendingEffect } from './replicated-side-effects.ts'
 import { droppedLine, givenUpLine, type Heir, leftLine, SERVER_STOPPED, tooManyEffects } from './side-effect-errors.ts'
 import { mayReplace } from './write-order.ts'
 
@@ -51,6 +51,8 @@ export class SideEffectQueue implements StateOwner {
     bytes: 0,
     refuseIfFull: this.refuseIfFull.bind(this),
   }
+  /** The newest tick that has queued an effect. */
+  newestTick = 0
   private readonly rules: EffectFunctions
   private readonly options: EffectsOptions
   private readonly dispatcher: EffectDispatcher
@@ -136,8 +138,7 @@ export class SideEffectQueue implements StateOwner {
     const isOfCopy = this.end === 'new' && tick === this.resumedTick
     const id =
       occasion === undefined || this.end === 'repeated' ? this.ids.inTick(tick, isOfCopy) : this.ids.on(occasion, name)
-    const awaitsSave = occasion !== undefined && 'awaitsSave' in occasion && occasion.awaitsSave
-    return { id, tick: this.recordOf(tick), name, data, ...(awaitsSave && { awaitsSave }) }
+    return { id, tick: this.recordOf(tick), name, data }
   }
 
   /** The effects of the last hooks belong to the record that follows the last tick. */
@@ -207,12 +208,12 @@ export class SideEffectQueue implements StateOwner {
   /**
    * Returns the effect that a new one with this name and key replaces: at most four wait. The oldest stays, because
    * standbys may already have it. Otherwise a game that saves in each tick would never get anything saved. Those of the
-   * two ticks before stay, because the room may end without its last tick and its last hooks.
+   * two ticks before stay, because the room may end without its last tick and its last hooks. So does one that a save has.
    */
   private replacedBy(tick: number, name: string, key: string | undefined): RoomEntry | undefined {
     const waiting = this.dispatcher
       .like({ name, key })
-      .filter(({ table, running }) => table === this.source && !running)
+      .filter(({ table, running, isInSave }) => table === this.source && !running && isInSave !== true)
     if (waiting.length > 1 && waiting.at(-1)?.tick === this.recordOf(tick)) return waiting.at(-1)
     return waiting.length > 3 ? waiting[1] : undefined
   }
@@ -251,57 +252,46 @@ export class SideEffectQueue implements StateOwner {
     if (answering === undefined) this.effects.set(effect)
     else this.effects.setLocal(effect)
     this.limits.bytes += bytes
+    this.newestTick = Math.max(this.newestTick, effect.tick)
     return effect
   }
 
-  /** Runs the effects that are due, of all ticks up to the newest one that all standbys have. */
-  run(committedTick: number, nowMs: number, savedTick = committedTick): void {
+  /** Runs the effects that are due, of all ticks up to `finalTick`. */
+  run(finalTick: number, nowMs: number): void {
     if (this.stopped !== undefined) return
     this.runMs = nowMs
     for (const effect of this.effects.values())
-      if (effect.running || this.mayRun(effect, committedTick, savedTick))
-        this.dispatcher.advance(this.source, effect, nowMs)
+      if (effect.running || this.mayRun(effect, finalTick)) this.dispatcher.advance(this.source, effect, nowMs)
     this.runMs = undefined
   }
 
-  private mayRun(effect: RoomEntry, committedTick: number, savedTick: number): boolean {
-    if (effect.tick > committedTick || this.goesWithSave(effect, savedTick)) return false
-    if (this.isReplaced(effect, committedTick)) return false
+  private mayRun(effect: RoomEntry, finalTick: number): boolean {
+    if (effect.tick > finalTick || this.isReplaced(effect, finalTick)) return false
     // An inherited effect may be what has crashed the last process. Only the outbox counts that.
     return !effect.isInherited || this.handover?.isPossible !== true
   }
 
-  /** A leaver's effect takes the room's others with its name and key along, so that they keep their order. */
-  private goesWithSave(effect: RoomEntry, savedTick: number): boolean {
-    if (effect.key === undefined) return isUnsaved(effect, savedTick)
-    return this.dispatcher.like(effect).some((other) => other.table === this.source && isUnsaved(other, savedTick))
+  /** For the next save of a running room. Undefined without effects, or without a database. */
+  handoverToSave(): EffectHandover | undefined {
+    return this.size > 0 ? this.dispatcher.outbox?.handoverOf(this.forOutbox()) : undefined
   }
 
-  /** For the next save of a running room. Undefined if no leaver's effect waits for it, or without a database. */
-  handoverOfLeavers(savedTick: number): EffectHandover | undefined {
-    const isMeant = (effect: RoomEntry) => this.goesWithSave(effect, savedTick)
-    if (![...this.effects.values()].some(isMeant)) return undefined
-    return this.dispatcher.outbox?.handoverOf(this.forOutbox(isMeant))
-  }
-
-  private forOutbox(isMeant = (_effect: RoomEntry) => true): EndedEffects {
+  private forOutbox(): RoomEffects {
     return {
       game: this.options.game ?? '',
       whyParked: (effect) => this.dispatcher.whyParked(effect),
       // An effect that answers has its own place.
-      pending: () => [...this.effects.values()].filter((effect) => effect.answering === undefined && isMeant(effect)),
+      pending: () => [...this.effects.values()].filter((effect) => effect.answering === undefined),
     }
   }
 
   /** Drops an effect if a newer one with the same name and key can run instead. The next attempt is due as before. */
-  private isReplaced(effect: RoomEntry, committedTick: number): boolean {
+  private isReplaced(effect: RoomEntry, finalTick: number): boolean {
     if (effect.key === undefined) return false
     const alike = this.dispatcher.like(effect)
     for (const older of alike.slice(0, alike.indexOf(effect)))
       if (older.table !== this.source && mayReplace(effect, older)) older.table.dropFromCopies(older)
-    const newer = alike.findLast(
-      ({ table, tick, running }) => table === this.source && !running && tick <= committedTick,
-    )
+    const newer = alike.findLast(({ table, tick, running }) => table === this.source && !running && tick <= finalTick)
     if (newer === undefined || newer === effect) return false
     newer.failures = Math.max(newer.failures, effect.failures)
     newer.dueMs = Math.max(newer.dueMs, effect.dueMs)

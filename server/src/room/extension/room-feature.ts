@@ -96,6 +96,8 @@ interface SavedSeatsService {
   /** Whether the player keeps its seat if the room goes to sleep now. */
   keeps(player: ServerPlayer): boolean
   keepsAll(players: readonly ServerPlayer[]): boolean
+  /** Removes the saved seats that this version lacks. Call this in each tick, before any player joins. */
+  evict(): void
   endMatch(): void
   sleep(): void
 }
@@ -105,15 +107,11 @@ export interface SaveStatus {
   /** `lost`: the database refuses the room. */
   readonly state: 'open' | 'inherited' | 'doubted' | 'ending' | 'lost' | 'over'
   readonly isUnsaved: boolean
-  /** Set while the database may refuse the ticks after this one. Their effects wait. */
-  readonly acceptedTick: number | undefined
   readonly ticks: {
-    /** The room's newest complete tick. */
-    readonly newest: number
     /** Set once the changes of the ticks after this one are given up, the last hooks' too. Their effects must not run. */
     readonly reverted: number | undefined
-    /** The tick of the last confirmed save, if that is known. The effects that `onLeave` has queued in later ticks wait. */
-    readonly saved: number | undefined
+    /** The tick of the last confirmed save. The effects of later ticks wait. It is infinite after the last save. */
+    readonly saved: number
   }
   stop(state: 'over'): void
 }
@@ -123,8 +121,6 @@ export interface LastSaveControl {
   readonly isDropping: boolean
   /** True once the database has this save. */
   readonly isConfirmed: boolean
-  /** True for a persistent room, whose earlier saves contain its pending effects. */
-  readonly isOfWorld: boolean
   /** Call this when the end is committed. */
   start(): void
   /** Call this when the room's copies are deleted, or kept for another process. */

@@ -122,7 +122,7 @@ export class RoomEnding {
   /** Runs the effects that are due, moves those that no save carries into the outbox, and sets the timer. */
   #runEffects(): void {
     const { effects, save, timer } = this.#parts
-    const committedTick = () => (this.#mayRunEffects ? (save?.acceptedTick ?? Number.POSITIVE_INFINITY) : -1)
+    const committedTick = () => (this.#mayRunEffects ? (save?.ticks.saved ?? Number.POSITIVE_INFINITY) : -1)
     const nowMs = timer?.nowMs() ?? 0
     effects.run(committedTick(), nowMs)
     if (save?.state !== 'ending' || !save.isUnsaved) this.#handover?.advance(committedTick())
@@ -213,7 +213,7 @@ export class RoomEnding {
 
   /** Call this when the server can wait no longer. The log says what becomes of each effect. */
   stop(reason: CloseReason): void {
-    const { effects, save, lastSave } = this.#parts
+    const { effects, save } = this.#parts
     // A server in a page has no next process.
     if (!HAS_SHARDS) {
       this.abandon(reason)
@@ -223,10 +223,8 @@ export class RoomEnding {
     this.abandon(reason)
     effects.leave(({ id, tick }) => {
       const heir = this.#unrecorded.has(id) ? undefined : copy
-      const acceptedTick = save?.acceptedTick
       if (heir === 'journal') return heir
-      if (acceptedTick !== undefined && tick > acceptedTick) return 'save'
-      if (acceptedTick !== undefined && lastSave?.isOfWorld === true) return 'world'
+      if (save !== undefined && tick > save.ticks.saved) return 'save'
       return heir ?? (this.awaitsOutbox ? 'outbox' : undefined)
     })
   }

@@ -12,16 +12,14 @@ export type LoggedAction = (isLogged: boolean) => void
 export interface CommitSaves {
   /** Whether a room that fails within a tick is saved without that tick. */
   readonly savesFromWorld: boolean
-  /** True while the room's logged ticks may be impossible to save. Its answers and effects then wait for a save. */
+  /** True while the room's logged ticks may be impossible to save. Its answers then wait for a save. */
   readonly mayRevert: boolean
   /** Set if a persistent world has changed since its last save began. */
   readonly dueTick: number | undefined
   readonly run: {
     readonly state: string
     readonly isUnsaved: boolean
-    /** Set while the database may refuse the ticks after this one. */
-    readonly acceptedTick: number | undefined
-    readonly ticks: { readonly saved: number | undefined; readonly reverted: number | undefined }
+    readonly ticks: { readonly saved: number; readonly reverted: number | undefined }
   }
 }
 
@@ -63,21 +61,14 @@ export class Commit {
     return tick >= this.#idleAfter ? Math.max(tick, this.#skippedTo) : tick
   }
 
-  /** -1 if a resumed room does not know it yet. */
+  /** The effects of the ticks up to this one may start. A room that saves nothing waits only for its log. */
   get savedTick(): number {
-    return this.saves === undefined ? this.loggedTick : (this.saves.run.ticks.saved ?? -1)
+    return this.saves === undefined ? this.loggedTick : this.saves.run.ticks.saved
   }
 
   /** Whether nothing has to wait for the copies of this tick. It may be a record of the room's end. */
   isLogged(tick: number): boolean {
     return this.#log === undefined || tick <= this.#log.heldTick || tick <= this.loggedTick
-  }
-
-  /** The effects of the ticks up to this one may start. */
-  get effectsUpTo(): number {
-    const { saves, loggedTick } = this
-    if (saves === undefined) return loggedTick
-    return Math.min(loggedTick, saves.run.acceptedTick ?? loggedTick, saves.mayRevert ? this.savedTick : loggedTick)
   }
 
   /** The answers to requests of the ticks up to this one wait no longer than other messages. */

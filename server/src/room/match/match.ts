@@ -43,8 +43,6 @@ export type Occasion =
       readonly seat: number
       readonly firstTick: number
       readonly account?: string | undefined
-      /** True if a save must free the player's character, and the match goes on. */
-      readonly awaitsSave?: boolean
     }
   | { readonly answer: string }
 

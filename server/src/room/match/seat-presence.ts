@@ -1,4 +1,6 @@
 import {
+  COLUMN_ID,
+  COLUMN_OWNER,
   type CompiledGame,
   type InputRing,
   SEAT_LEVELS,
@@ -56,5 +58,30 @@ export function releaseEntities(sim: Simulation, seat: number, keep: boolean): v
       if (keep) view.owner = 0
       else sim.world.despawn(view)
     }
+  }
+}
+
+/**
+ * Lets a seat own these ownerless entities while `run` runs, and then releases them. The seat may be above `maxPlayers`,
+ * which no snapshot or copy can hold.
+ */
+export function lendEntities(
+  sim: Simulation,
+  seat: number,
+  ids: readonly number[],
+  keep: boolean,
+  run: () => void,
+): void {
+  const { ints, tables } = sim.world
+  const lent = new Set(ids)
+  const rows = tables.flatMap((table) => Array.from({ length: table.count }, (_, row) => ({ table, row })))
+  const at = ({ table: { type }, row }: (typeof rows)[number], column: number) => type.base + column * type.rows + row
+  const own = rows.filter((one) => lent.has(ints[at(one, COLUMN_ID)] ?? 0) && ints[at(one, COLUMN_OWNER)] === 0)
+  for (const one of own) ints[at(one, COLUMN_OWNER)] = seat
+  run()
+  for (const one of own.filter((one) => ints[at(one, COLUMN_OWNER)] === seat)) {
+    ints[at(one, COLUMN_OWNER)] = 0
+    const view = one.table.viewAt(one.row)
+    if (!keep && view.alive) sim.world.despawn(view)
   }
 }

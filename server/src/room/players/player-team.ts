@@ -124,6 +124,8 @@ export class PlayerTeams implements StateOwner {
     // The seat of a player who is gone may be somebody else's.
     if (player.stay.state === 'gone') return
     const { seat } = player
+    // An evicted seat has no row in the world.
+    if (seat > game.maxPlayers) return
     if (game.teams !== undefined) ints[game.teams.base + seat] = team
     if (team === (this.#kept.get(seat)?.team ?? 0)) return
     if (isSimple(team)) this.#kept.set({ seat, team })

@@ -10,6 +10,8 @@ export interface IdentityNote {
   readonly id: string
   readonly identity?: unknown
   readonly guestId?: string
+  /** In ms since 1970. Copies of releases up to 0.9.0 lack it. */
+  readonly joinedMs?: number
   readonly options?: unknown
   readonly ticketId?: string
   readonly travelId?: string
@@ -134,8 +136,8 @@ function keepSaid(session: ReplicatedSession, count: number, bytes: Uint8Array):
 
 export function isWho(value: unknown): value is IdentityNote {
   if (!isRecord(value)) return false
-  const { id, ticketId = '', travelId = '', guestId = '', firstTick = 0, botIndex = 0 } = value
-  return [id, ticketId, travelId, guestId].every(isName) && isCount(firstTick) && isCount(botIndex)
+  const { id, ticketId = '', travelId = '', guestId = '', firstTick = 0, botIndex = 0, joinedMs = 0 } = value
+  return [id, ticketId, travelId, guestId].every(isName) && isCount(firstTick) && isCount(botIndex) && isTime(joinedMs)
 }
 
 function isAway(value: unknown): boolean {

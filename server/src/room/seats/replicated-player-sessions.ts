@@ -156,7 +156,12 @@ export class ReplicatedPlayerSessions implements StateOwner {
       if (made === undefined) throw unfit('a resume token was used before its player existed')
       return made
     }
-    const newcomer: Newcomer = { ...who, pass: this.#options.makeToken(session, player) }
+    const { wallMs, clock } = this.#options
+    const newcomer: Newcomer = {
+      joinedMs: wallMs?.() ?? clock.nowMs(),
+      ...who,
+      pass: this.#options.makeToken(session, player),
+    }
     const absence = away && {
       reason: { code: lostCode(away.code), message: away.message },
       untilMs: away.untilMs - time.shared(0),
@@ -193,7 +198,7 @@ export class ReplicatedPlayerSessions implements StateOwner {
 
 /** Data that cannot be packed are left out, and are lost if another shard takes the room over. */
 export function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log): IdentityNote {
-  const { identity, guestId, options, ticketId, travelId, isBot, botIndex } = who
+  const { identity, guestId, joinedMs, options, ticketId, travelId, isBot, botIndex } = who
   const isTold = isPackable([identity ?? null])
   if (!isTold) {
     const message =
@@ -205,6 +210,7 @@ export function whoIs({ id, who, snapshots, connection }: ServerPlayer, log: Log
     firstTick: snapshots.firstTick,
     ...(isTold && identity !== undefined ? { identity } : {}),
     ...(guestId === undefined ? {} : { guestId }),
+    ...(joinedMs === undefined ? {} : { joinedMs }),
     ...(options === undefined || !isPackable(options) ? {} : { options }),
     ...(ticketId === undefined ? {} : { ticketId }),
     ...(travelId === undefined ? {} : { travelId }),

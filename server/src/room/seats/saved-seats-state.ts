@@ -1,8 +1,8 @@
 /** The seats that a persistent room saves with its world, so that their players find them after it has slept. */
-import { flag, is, isRecord, optional, type PlainObject } from '@tickmesh/shared/internal'
+import { flag, is, isRecord, listOf, optional, type PlainObject } from '@tickmesh/shared/internal'
 import { type IdentityNote, isWho } from '../players/session-state.ts'
 import { table } from '../state/replicated-table.ts'
-import { ANY_DATA, isSeat, TIME } from '../state/state-change-validators.ts'
+import { ANY_DATA, COUNT, isSeat, TIME } from '../state/state-change-validators.ts'
 
 export interface SavedSeat {
   readonly seat: number
@@ -19,6 +19,8 @@ export interface SavedSeat {
   readonly joinedMs?: number | undefined
   /** The room's grace period. A world that 0.8.0 has saved from a copy has it only here. */
   readonly roomGraceMs?: number | undefined
+  /** Set if `maxPlayers` has dropped below this seat: the ids of its entities, which have no owner until its `onLeave`. */
+  readonly leavesWith?: readonly number[] | undefined
 }
 
 export const SAVED_SEATS = table<SavedSeat>({
@@ -34,6 +36,7 @@ export const SAVED_SEATS = table<SavedSeat>({
     isErased: optional(flag),
     joinedMs: optional(TIME),
     roomGraceMs: optional(TIME),
+    leavesWith: optional(listOf(COUNT, Number.POSITIVE_INFINITY)),
   },
   max: 1_000,
 })

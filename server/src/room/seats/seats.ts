@@ -236,6 +236,17 @@ export class Seats {
     return player
   }
 
+  /** Calls `onLeave` for a saved player whose seat this version lacks. No client or copy learns of the player. */
+  evict(seat: number, who: Newcomer, reason: CloseReason, prepare: (player: ServerPlayer) => void): void {
+    const player = this.add(seat, who, NO_LINK)
+    player.connection.detach()
+    prepare(player)
+    this.callOnLeave(player, reason)
+    player.stay.state = 'gone'
+    this.seated.delete(seat)
+    this.players.splice(this.players.indexOf(player), 1)
+  }
+
   /** Lets all players connect again, to `url` if it is given. They keep their seats, and the next ticks wait for them. */
   redial(reason: CloseReason, url = ''): void {
     const bye = packToClient({ t: 'bye', ...reason, ...(url !== '' && { url }) })
@@ -414,13 +425,12 @@ export class Seats {
   }
 
   private callOnLeave(player: ServerPlayer, reason: CloseReason): void {
-    const { match, hooks, features } = this.parts
+    const { hooks } = this.parts
     // A player whose `async` `onJoin` has only just finished is not visible yet.
     this.seated.set(player.seat, player.forRules)
     player.stay.state = 'leaving'
     const { id, seat, snapshots, who } = player
-    const awaitsSave = !match.isOver && features.services.saves?.characters?.slotOf(player.forRules)?.key !== undefined
-    hooks.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity), awaitsSave }
+    hooks.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity) }
     hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
     hooks.occasion = undefined
   }

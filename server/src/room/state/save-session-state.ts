@@ -18,7 +18,7 @@ export interface NotedRun {
   readonly savedFields?: SavedFieldNames | undefined
   /** The number of the last save in `known`. Saves are numbered without gaps. */
   readonly saves?: number | undefined
-  /** Set while the database may refuse the ticks after this one. */
+  /** For an ended match: the effects of later ticks wait for its last save. Undefined if none has to. */
   readonly acceptedTick?: number | undefined
   /** The tick of the last confirmed save, or at which the room began. Matches that 0.7.0 or earlier stored lack it. */
   readonly savedTick?: number | undefined

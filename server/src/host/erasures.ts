@@ -1,0 +1,81 @@
+/**
+ * Removes the players, spectators and lobby visitors of erased accounts. An erasure changes the revision of the bans, which
+ * each server polls. The server then asks which of its accounts are erased. An account that has joined since may stay.
+ */
+import type { CloseReason } from '@tickmesh/shared'
+import { ACCOUNT_ERASED } from '@tickmesh/shared/internal'
+import type { ServerRoom } from '../features/server-room.ts'
+import { accountOf } from '../store/account.ts'
+import type { Erasure, Store } from '../store/store-api.ts'
+
+interface Client {
+  readonly identity: unknown
+  /** On the server's clock. */
+  readonly openedMs: number
+  drop(code: CloseReason['code'], message: string): void
+}
+
+interface ErasuresParts {
+  readonly database: Store
+  readonly clients: Iterable<Client>
+  readonly rooms: ReadonlyMap<string, ServerRoom>
+  readonly clock: { nowMs(): number }
+  wallMs(): number
+}
+
+const ERASED: CloseReason = { code: 'REPLACED', message: ACCOUNT_ERASED }
+
+export class Erasures {
+  readonly #parts: ErasuresParts
+  readonly #checkedRooms = new WeakSet<ServerRoom>()
+  #mustCheckAll = false
+  #isAsking = false
+
+  constructor(parts: ErasuresParts) {
+    this.#parts = parts
+  }
+
+  /** Call this after each poll of the bans. */
+  check(hasRevisionChanged: boolean): void {
+    this.#mustCheckAll ||= hasRevisionChanged
+    if (this.#isAsking) return
+    const accounts = this.#takeUnchecked()
+    if (accounts.length === 0) return
+    this.#isAsking = true
+    this.#parts.database.ask('erasures', { accounts }, (answer) => {
+      this.#isAsking = false
+      if (!answer.ok) this.#mustCheckAll = true
+      else if (answer.result.length > 0) this.#remove(answer.result)
+    })
+  }
+
+  #takeUnchecked(): string[] {
+    const { clients, rooms } = this.#parts
+    const identities = this.#mustCheckAll ? Array.from(clients, ({ identity }) => identity) : []
+    for (const room of rooms.values()) {
+      // A room that has migrated or restarted may have missed an erasure.
+      if (!this.#mustCheckAll && (!room.lifecycle.hasResumed || this.#checkedRooms.has(room))) continue
+      this.#checkedRooms.add(room)
+      for (const { who } of room.seats.players) identities.push(who.identity)
+    }
+    this.#mustCheckAll = false
+    return [...new Set(identities.flatMap((identity) => accountOf(identity) ?? []))]
+  }
+
+  #remove(erasures: readonly Erasure[]): void {
+    const { clients, rooms, clock, wallMs } = this.#parts
+    const agoMsOf = new Map(erasures.map(({ account, agoMs }) => [account, agoMs]))
+    function isErased(identity: unknown, presentMs: number): boolean {
+      const agoMs = agoMsOf.get(accountOf(identity) ?? '')
+      return agoMs !== undefined && agoMs <= presentMs
+    }
+    for (const { seats, time } of rooms.values())
+      for (const { who, connection } of [...seats.players]) {
+        if (!isErased(who.identity, wallMs() - (who.joinedMs ?? Number.NEGATIVE_INFINITY))) continue
+        time.handle.markActive()
+        connection.end(ERASED)
+      }
+    for (const client of clients)
+      if (isErased(client.identity, clock.nowMs() - client.openedMs)) client.drop(ERASED.code, ERASED.message)
+  }
+}
