@@ -334,10 +334,10 @@ describe('a player who loses the connection', () => {
     const { server, room } = start()
     const one = server.join()
     drop(server, one)
+    const player = room().players.get(1)
     // The warning is one of the 4,132.
     room().call(() => {
       for (let n = 0; n < 4_131; n++) room().broadcast('said', { text: `${n}`, seat: 0 })
-      const player = room().players.get(1)
       if (player !== undefined) room().warn(player, 'Mind the gap.')
     })
     const again = resume(server, secretOf(one))
