@@ -10,8 +10,9 @@ const dig = ({ held }) => Object.assign(held, { dig: true })
 const OF_THE_RELEASE = {
   onTick: ({ bugs }) => bugs.always.add('onTick'),
   "the game's step": ({ bugs }) => bugs.always.add('step'),
-  'ten timers': ({ room }) => times(10, () => room().schedule('bomb', 300)),
-  'the steps of ten monsters': ({ room }) => times(10, () => room().spawn('monster', { breaksAt: 1 })),
+  'ten timers': ({ room }) => room().call(() => times(10, () => room().schedule('bomb', 300))),
+  'the steps of ten monsters': ({ room }) =>
+    room().call(() => times(10, () => room().spawn('monster', { breaksAt: 1 }))),
   'the steps of most players': ({ ann, bob }) => [ann, bob].map(dig),
 }
 const OF_ONE = {

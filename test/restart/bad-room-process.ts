@@ -30,7 +30,7 @@ const server = await serve(
     async onJoin({ id }) {
       at('onJoin', id)
       await new Promise(setImmediate)
-      at('an async onJoin', id)
+      return () => at('the function of an async onJoin', id)
     },
     onTick(room) {
       const { id, tick } = room

@@ -58,7 +58,7 @@ it('an error outside the rooms is blamed on none', async () => {
   expect(blamed()).toBeUndefined()
 })
 
-it.each(['onCreate', 'an async onJoin'])('a room is blamed at its first hang in %s', async (place) => {
+it.each(['onCreate', 'the function of an async onJoin'])('a room is blamed at its first hang in %s', async (place) => {
   const { start, blamed } = machine()
   start(place, 'hangs')
   await soon(blamed).toBe('bad')

@@ -50,7 +50,7 @@ it('two such effects of an ended match do not take turns, and it is saved and pa
   const { run, enter, room, rules, bagOf, banked, crashes } = crashing()
   rules.onDispose = (own) => own.id === 'den' && [1, 2].map((n) => own.effect('poison', n))
   await enter('ann')
-  room().close()
+  room().call(() => room().close())
   await run(50_000)
   expect([crashes(), await bagOf('ann'), banked()]).toEqual([2, 0, 100])
 })

@@ -63,7 +63,9 @@ describe('a step', () => {
     ['many entities', [...Array(63).fill(5), 0]],
   ])('that always throws in %s freezes only those, and a replay of the journal agrees', LONG, async (_, spawns) => {
     const { rig, room, bob, throws, crash } = await shop()
-    for (const breaksAt of spawns) room().spawn('monster', { breaksAt })
+    room().call(() => {
+      for (const breaksAt of spawns) room().spawn('monster', { breaksAt })
+    })
     await rig.run(5_000)
     expect(throws()).toBe(6 * (spawns.length - 1))
     await crash()
@@ -121,7 +123,9 @@ describe('a step', () => {
     LONG,
     async (count) => {
       const { rig, room, ann, bob, enter } = await shop({ lasting: true })
-      for (let n = 0; n < count; n++) room().spawn('monster', { breaksAt: 5 })
+      room().call(() => {
+        for (let n = 0; n < count; n++) room().spawn('monster', { breaksAt: 5 })
+      })
       await rig.run(count === 1 ? 1_000 : 15_000)
       for (const { client } of [ann, bob]) client.leave()
       await rig.run(120_000, () => room() === undefined)

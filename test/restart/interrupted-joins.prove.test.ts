@@ -1,6 +1,8 @@
 /** One call of `join` pays once, whatever interrupts its `async` `onJoin`. In virtual time. */
 import { NetError } from 'tickmesh'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { UnfinishedJoins } from '../../server/src/room/seats/unfinished-joins.ts'
+import { UNFINISHED_JOINS } from '../../server/src/room/seats/unfinished-joins-state.ts'
 import { fee, game, table } from './entry-fee.ts'
 import { give } from './gold-game.ts'
 import { losing } from './losing-link.ts'
@@ -18,66 +20,53 @@ async function interrupt(den, fault) {
   return codeOf(await den.finish(joining))
 }
 
-async function payFirst(room, player, wait) {
-  fee(room, player)
-  player.setAttributes({ fee: 3 })
-  await room.save()
-  await wait()
-}
-
 async function payLast(room, player, wait) {
   await wait()
-  fee(room, player)
+  return () => fee(room, player)
 }
 
-describe('a fee that is saved before an await', () => {
-  it('gets its player in after a lost connection', async () => {
-    const den = table(payFirst)
-    expect([await interrupt(den, 'disconnect'), [...den.calls], await den.gold()]).toEqual(['joined', ['join'], 97])
-  })
-
-  it.each(FAULTS.slice(1))('is paid once across a %s', async (fault) => {
-    const den = table(payFirst)
-    expect(await interrupt(den, fault)).toBe('JOIN_REFUSED')
-    expect(await den.gold()).toBe(97)
-    expect(leaves(den)).toEqual({ loseMatch: [], timeout: ['leave TIMED_OUT'] }[fault] ?? ['leave ROOM_LOST'])
-  })
-
-  it.each(['crash', 'deploy', 'timeout'])('can be refunded by `onLeave` after a %s', async (fault) => {
-    const onLeave = (_room, player) => give(player, player.attributes.fee ?? 0)
-    const den = table(payFirst, { rules: { onLeave } })
-    expect([await interrupt(den, fault), await den.gold()]).toEqual(['JOIN_REFUSED', 100])
-  })
-
-  it.each([
-    ['arrives', undefined],
-    ['is lost', (link) => losing(link, 'refused')],
-  ])('is paid once if the hook then fails, and the refusal %s', async (_, wrap) => {
-    const den = table((...given) => payFirst(...given).then(() => Promise.reject(new Error('a mistake'))))
-    expect(await den.finish(den.join(wrap))).toBe('JOIN_REFUSED')
-    expect([leaves(den), await den.gold()]).toEqual([['leave INTERNAL'], 97])
-  })
-
-  it('is paid once by a client that has no join secret', async () => {
-    const den = table(payFirst)
-    const joining = den.rig.enter('bob', 'den', game).catch(({ code }) => code)
-    await den.untilWaiting()
-    await den.deploy()
-    expect(await den.rig.finish(joining)).toBe('JOIN_REFUSED')
-  })
-
-  it('frees its seat after the grace time if the client stays away', async () => {
-    const den = table(payFirst)
-    void den.join(undefined, { retryMs: 0 })
-    await den.untilWaiting()
-    await den.disconnect()
-    await den.goOn()
-    await den.rig.run(16_000)
-    expect([leaves(den), den.room()?.seats.free.taken ?? 0]).toEqual([['leave CONNECTION_LOST'], 0])
-  })
+it('a fee before an await is undone, and its player is refused', async () => {
+  const den = table((room, player, wait) => fee(room, player) ?? wait())
+  expect(await den.finish(den.join(undefined, { retryMs: 0 }))).toBe('INTERNAL')
+  expect([leaves(den), await den.gold()]).toEqual([[], 100])
 })
 
-describe('a fee after the last await', () => {
+it('a fee of an unfinished join that 0.9.0 has stored can be refunded by `onLeave`', async () => {
+  const reasons = []
+  function onLeave(_room, player, { code }) {
+    reasons.push([player.identity, code])
+    give(player, player.attributes.fee)
+  }
+  const den = table((_room, _player, wait) => wait(), { rules: { onLeave } })
+  await den.rig.join('ann', 'den', game)
+  void den.join(undefined, { retryMs: 0 })
+  await den.untilWaiting()
+  // In 0.9.0, an `onJoin` could pay before it waited, and the journal then got this row.
+  const { forRules, seats } = den.room()
+  const [bob] = seats.pendingJoins.players
+  const who = { id: bob.id, firstTick: bob.snapshots.firstTick, identity: 'bob' }
+  const row = UNFINISHED_JOINS.noteOf({ seat: bob.seat, who, attributes: { fee: 3 } })
+  const note = vi.spyOn(UnfinishedJoins.prototype, 'note').mockImplementation((notes) => void notes.push(row))
+  onTestFinished(() => note.mockRestore())
+  forRules.call(() => fee(forRules, bob.forRules))
+  await den.rig.finish(forRules.save())
+  await den.crash()
+  note.mockRestore()
+  await den.rig.run(3_000)
+  expect([row[0], reasons, await den.gold()]).toEqual(['paid-join', [['bob', 'ROOM_LOST']], 100])
+})
+
+it('a client that stays away while its hook waits pays nothing, and its seat is free', async () => {
+  const den = table(payLast)
+  void den.join(undefined, { retryMs: 0 })
+  await den.untilWaiting()
+  await den.disconnect()
+  await den.goOn()
+  await den.rig.run(16_000)
+  expect([leaves(den), den.room()?.seats.free.taken ?? 0, await den.gold()]).toEqual([[], 0, 100])
+})
+
+describe('a fee in the function that the hook returns', () => {
   it.each(['disconnect', 'deploy', 'timeout'])('is paid by the retry after a %s', async (fault) => {
     const den = table(payLast)
     expect([await interrupt(den, fault), [...den.calls], await den.gold()]).toEqual(['joined', ['join', 'join'], 97])
@@ -97,48 +86,30 @@ describe('a fee after the last await', () => {
     await den.untilWaiting()
     den.isOffline = true
     await den.goOn()
+    await den.rig.run(100)
     await den[fault]()
     den.isOffline = false
     expect([codeOf(await den.finish(joining)), [...den.calls], await den.gold()]).toEqual(['joined', ['join'], 97])
   })
-
-  it('is not charged by a hook that goes on after its client was asked to retry', async () => {
-    const den = table((room, _player, wait) => wait().then(() => room.effect('deposit', 3)))
-    expect(await interrupt(den, 'timeout')).toBe('joined')
-    await den.rig.run(300)
-    expect(den.booked()).toEqual([3])
-  })
 })
 
-describe('an effect before an await', () => {
-  const book = (room, _player, wait) => room.effect('deposit', 3) ?? wait()
-
-  it('starts while the hook waits', async () => {
-    const den = table(book)
-    void den.join()
-    await den.untilWaiting()
-    await den.rig.run(300)
-    expect(den.booked()).toEqual([3])
-  })
-
-  it.each(FAULTS)('counts once across a %s', async (fault) => {
-    const den = table(book)
-    expect(await interrupt(den, fault)).toBe(fault === 'disconnect' ? 'joined' : 'JOIN_REFUSED')
-    await den.rig.run(300)
-    expect(den.booked()).toEqual([3])
-  })
+it.each(FAULTS)('an effect in the function that the hook returns counts at most once across a %s', async (fault) => {
+  const den = table((room, _player, wait) => wait().then(() => () => room.effect('deposit', 3)))
+  const outcome = await interrupt(den, fault)
+  await den.rig.run(300)
+  const isRefused = ['crash', 'loseMatch'].includes(fault)
+  expect([outcome, den.booked()]).toEqual(isRefused ? ['JOIN_REFUSED', []] : ['joined', [3]])
 })
 
-describe('a hook that has changed only the room', () => {
-  it.each(['disconnect', 'crash', 'deploy', 'timeout'])('gets `onLeave` after a %s, and runs again', async (fault) => {
-    const count = (room, by) => room.setAttributes({ guests: (room.attributes.guests ?? 0) + by })
-    const left = []
-    const onLeave = (room, player) => count(room, -1) ?? left.push(player.identity)
-    const den = table((room, _player, wait) => count(room, 1) ?? wait(), { rules: { onLeave } })
+it.each(['disconnect', 'crash', 'deploy', 'timeout'])(
+  'a hook that changes only the room runs again after a %s, and counts once',
+  async (fault) => {
+    const count = (room) => room.setAttributes({ guests: room.attributes.guests + 1 })
+    const den = table((room, _player, wait) => wait().then(() => () => count(room)))
     expect(await interrupt(den, fault)).toBe('joined')
-    expect([left, den.room().forRules.attributes.guests]).toEqual([['bob'], 1])
-  })
-})
+    expect([leaves(den), den.room().forRules.attributes.guests]).toEqual([[], 1])
+  },
+)
 
 describe.each([
   ['a plain', (run) => run],
@@ -146,21 +117,23 @@ describe.each([
     'an async',
     (run) =>
       async (...given) =>
+      () =>
         run(...given),
   ],
 ])('%s onJoin that throws', (_, declare) => {
   it('has changed nothing, and its retry pays', async () => {
+    let runs = 0
     const onJoin = declare((room, player) => {
       fee(room, player)
       room.effect('deposit', 3)
       room.spawn('miner', { owner: player.seat, gold: 2 })
-      if (den.calls.length === 1) throw new Error('a mistake')
+      if (++runs === 1) throw new Error('a mistake')
     })
     const onCreate = (room) => void room.spawn('miner', { owner: 1, gold: 1 })
     const den = table(onJoin, { rules: { onCreate } })
     const miners = () => [...den.room().forRules.world.miner].map(({ gold }) => gold)
     const joining = den.join()
-    await den.rig.run(1_000, () => den.calls.length > 0)
+    await den.rig.run(1_000, () => runs > 0)
     expect([miners(), den.room().forRules.joining]).toEqual([[1], []])
     expect(codeOf(await den.finish(joining))).toBe('joined')
     await den.rig.run(300)

@@ -111,7 +111,7 @@ it('a match that waits for memory holds back only the writes with its own keys',
   })
   await rig.run(4_000)
   const bank = host.runner.roomNamed('bank').forRules
-  room.call(() => {
+  bank.call(() => {
     bank.effect('write', 2, { key: 'ann' })
     bank.effect('write', 'other', { key: 'bob' })
   })
@@ -208,7 +208,7 @@ it.each([
     const loaded = bank.effectsDone('ann')
     calls[1]?.reject(new Error('the backend is down'))
     await rig.finish(loaded)
-    room.call(() => bank.effect('write', 'newer', { key: 'ann' }))
+    bank.call(() => bank.effect('write', 'newer', { key: 'ann' }))
     await rig.run(300)
     calls.at(-1).resolve()
     await rig.run(1_500)

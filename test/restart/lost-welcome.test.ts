@@ -72,7 +72,8 @@ describe('a retry resumes its seat', { tags: ['long'] }, () => {
     const den = table(payAndGreet)
     const fill = async () => {
       await den.rig.join('ann', 'den', game)
-      den.room().forRules.list({ locked: true })
+      const { forRules } = den.room()
+      forRules.call(() => forRules.list({ locked: true }))
     }
     await expectSeated(den, ...(await away(den, fill)))
   })
@@ -230,7 +231,7 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
       ['with', {}],
       ['without', { character: undefined }],
     ])('while onJoin still waits, %s characters', async (_, rules) => {
-      const den = table((room, _player, wait) => room.effect('deposit', 3) ?? wait(), { rules })
+      const den = table((room, _player, wait) => wait().then(() => () => room.effect('deposit', 3)), { rules })
       void hello(den, (link) => den.links.push(link) && link)
       await den.untilWaiting()
       await den.disconnect()

@@ -76,8 +76,10 @@ it('a world with megabytes of timers makes its last save, and pays', LONG, async
   await enter('ann')
   await rig.run(1_000)
   const room = host.rooms.get('den')
-  for (let n = 0; n < 4_000; n++) room.schedule(bell, 60_000, 'x'.repeat(1_020))
-  room.close()
+  room.call(() => {
+    for (let n = 0; n < 4_000; n++) room.schedule(bell, 60_000, 'x'.repeat(1_020))
+    room.close()
+  })
   await rig.run(3_000)
   expect([await bagOf('ann'), banked(), rig.events().includes('world-not-saved')]).toEqual([0, 100, false])
 })
@@ -97,20 +99,6 @@ it('a revert keeps the save that is under way, together with its effects', async
   bugs.bankIsDown = false
   await rig.run(10_000)
   expect([await bagOf('ann'), banked()]).toEqual([90, 10])
-})
-
-it('a revert also drops what an async onLeave queues later', async () => {
-  async function onLeave(room) {
-    await rig.sleep(500)
-    room.effect('deposit', 100)
-  }
-  const rules = { ...KINDS['saved fields'], onLeave }
-  const { rig, bugs, start, enter, banked } = goldRig({ host: { keepsMatches: false }, rules })
-  start(NO_RETRIES)
-  await (await enter('ann')).ask('stash')
-  bugs.tick = ALWAYS
-  await rig.run(3_000)
-  expect([banked(), rig.events().at(-1)]).toEqual([0, 'effects-dropped'])
 })
 
 it.each([

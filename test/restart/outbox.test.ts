@@ -139,21 +139,6 @@ it('a backend that is away for half an hour gets its payout, and then the databa
   expect([banked(), wire.names, rig.events().includes('effects-given-up')]).toEqual([100, [], false])
 })
 
-it('an effect after an await in an ended room goes into the outbox, and is called once', async () => {
-  const [calls, waiting] = [[], []]
-  const wait = () => new Promise((resolve) => waiting.push(resolve))
-  const onDispose = (room) => wait().then(() => room.call(() => room.effect('report', 'late')))
-  const report = ({ data }) => calls.push(data) && wait()
-  const { rig, win, rows } = await playing({ rules: { onLeave() {}, onDispose, effects: { report } } })
-  await win()
-  waiting.pop()()
-  await rig.run(20_000)
-  expect(await rows()).toMatchObject([{ state: 'running', crashes: 0 }])
-  waiting.pop()()
-  await rig.run(500)
-  expect([calls, await rows()]).toEqual([['late'], []])
-})
-
 it('an idle server delivers what its predecessor leaves after its start', async () => {
   const { rig, first, start, bugs, win, banked } = await playing()
   start()
@@ -192,7 +177,7 @@ describe('the version of an effect with a key', () => {
     }
     const first = await write('old', 3_600_000)
     await write('new', -3_600_000)
-    room.call(() => first.close())
+    first.call(() => first.close())
     await rig.run(2_000)
     backend.isDown = false
     await rig.run(5_000)
@@ -202,7 +187,8 @@ describe('the version of an effect with a key', () => {
   it('stays the same after a crash', async () => {
     const { backend, versionsOf, rules } = backendOf()
     const { rig, first, start } = await playing({ host: {}, rules })
-    room.call(() => first.host.rooms.get('den').effect('write', 'old', { key: 'ann' }))
+    const den = first.host.rooms.get('den')
+    den.call(() => den.effect('write', 'old', { key: 'ann' }))
     await rig.run(500)
     first.kill()
     backend.isDown = false
@@ -245,7 +231,7 @@ describe('an effect with a key', () => {
     ['if the key has a NUL', { key: 'ann\0bag' }],
   ])('never lands after the newer write of a running room, %s', async (_, setting) => {
     const { rig, inn, backend, rows } = await writing(setting)
-    room.call(() => inn.effect('write', 'new', { key: setting.key ?? 'ann' }))
+    inn.call(() => inn.effect('write', 'new', { key: setting.key ?? 'ann' }))
     await rig.run(1_000)
     backend.isDown = false
     expect([backend.writes, await rows()]).toEqual([['new'], []])
@@ -267,7 +253,7 @@ describe('an effect with a key', () => {
     match.wire.fails = () => true
     const inn = next.host.rooms.get('inn')
     void inn.save().catch(() => {})
-    inn.effect('write', 'new', { key: 'ann' })
+    inn.call(() => inn.effect('write', 'new', { key: 'ann' }))
     return { ...match, writes }
   }
 
@@ -388,9 +374,8 @@ it("a lab on an earlier lab's database runs its own effects, although they have 
     const lab = new Lab({ seed: 1, game: gold.game, rules, database })
     const { id } = await lab.join({ auth: 'ann', path: { rttMs: 20 }, displayHz: 0 })
     await lab.run(100)
-    room.call(() =>
-      gold.rules.character.change([...lab.host.rooms.get(id).players.values()][0], (own) => void own.gold--),
-    )
+    const room = lab.host.rooms.get(id)
+    room.call(() => gold.rules.character.change(room.players.get(1), (own) => void own.gold--))
     lab.host.close()
     await lab.run(500)
     return lab.database

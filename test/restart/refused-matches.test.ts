@@ -497,7 +497,7 @@ describe('saved fields of a match that crashes, and whose steps then change', ()
     const { pay } = gold.rules.messages
     gold.rules.messages.pay = async (room, player) => {
       for (let tick = 0; tick < 2; tick++) await new Promise((resolve) => due.push(resolve))
-      pay(room, player)
+      return () => pay(room, player)
     }
     const first = gold.start()
     const ann = await gold.enter('ann')

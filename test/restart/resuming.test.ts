@@ -242,7 +242,8 @@ describe('shards', () => {
     const version = { game, rules: { ...rules, lasting: true } }
     const store = new MemoryStore(() => 0)
     const { rig } = await failOver(version, { store, found: blamedTwice }, (before) => {
-      for (const { server } of before.shards) server.host.rooms.get('lake')?.setAttributes({ mayor: 'ann' })
+      for (const lake of before.shards.flatMap(({ server }) => server.host.rooms.get('lake') ?? []))
+        lake.call(() => lake.setAttributes({ mayor: 'ann' }))
       before.run(300)
     })
     rig.run(4_000)

@@ -108,7 +108,7 @@ it.each([0, 20, 40])(
   async (ms) => {
     const buy = (rig) => async (room, player) => {
       await rig.sleep(200 + ms)
-      room.world.miner.ownedBy(player.seat).bought++
+      return () => void room.world.miner.ownedBy(player.seat).bought++
     }
     const { rig, room, start } = mine({ rules: (rig) => ({ messages: { buy: buy(rig) } }) })
     start()

@@ -7,7 +7,7 @@ async function selling(ms, closes = false) {
   const gold = goldRig({ rules: { onLeave() {} } })
   const { messages } = gold.rules
   const { sell, win } = messages
-  messages.sell = (...given) => gold.rig.sleep(ms).then(() => (closes ? win : sell)(...given))
+  messages.sell = (...given) => gold.rig.sleep(ms).then(() => () => (closes ? win : sell)(...given))
   const match = await gold.play()
   const sold = match.ann.client.request('sell', {}, { timeoutMs: 50_000 }).catch(({ text }) => text)
   await gold.rig.run(200)

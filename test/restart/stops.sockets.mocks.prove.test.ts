@@ -86,7 +86,8 @@ it.each([
   const { start, backend, matchesDir } = machine(setUp)
   const { server, enter } = await start()
   backend.isDown = true
-  server.rooms.get('den').close()
+  const den = server.rooms.get('den')
+  den.call(() => den.close())
   await soon(() => backend.tried.size).toBe(1)
   if (what === 'a new match') await enter()
   await server.close()

@@ -21,7 +21,8 @@ it.each([
   ...Object.keys(SETTINGS).map((setting) => ['tick', setting]),
 ])('after an error in %s %s, a sale in the same tick has happened once', async (place, setting) => {
   const { rig, first, ann, bugs, calls, booked } = await annPlays(SETTINGS[setting])
-  forRules.call(() => first.host.rooms.get('den').scheduleEvery('bell', 100))
+  const den = first.host.rooms.get('den')
+  den.call(() => den.scheduleEvery('bell', 100))
   await ann.ask('sell')
   bugs.afterSale = { [place]: 1 }
   await ann.ask('sell')

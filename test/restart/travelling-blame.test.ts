@@ -137,9 +137,7 @@ function cluster(fault, places, { restarts = true, restartMs } = {}) {
   rig.run(700)
   expect([ownerOf('good'), ownerOf('bad')]).toEqual([rig.shards[0], rig.shards[0]])
   isArmed = true
-  roomOf('bad').call(() => {
-    if (places.includes('an effect')) roomOf('bad').effect('poison')
-  })
+  if (places.includes('an effect')) roomOf('bad').call(() => roomOf('bad').effect('poison'))
   /** Whether each room ticks during the next second. */
   function ticking() {
     const before = { ...seen.ticks }
@@ -226,7 +224,7 @@ it.each(['onTick', 'an effect'])(
 it('machines that die one after another blame nothing, and no room waits', LONG, () => {
   const { rig, seen, ticking, givenUp, ownerOf, roomOf, processOf, start } = cluster('exits', [])
   for (let death = 0; death < 6; death++) {
-    roomOf('bad').effect('pay')
+    roomOf('bad').call(() => roomOf('bad').effect('pay'))
     rig.run(500)
     const owner = ownerOf('bad')
     processOf(owner).isInFault = true

@@ -34,7 +34,7 @@ async function den(more = {}, options = {}) {
 
 function ferry(room) {
   const player = room.players.get(1)
-  if (room.call(() => room.travel(player, { room: 'island' }))) give(player, 10)
+  if (room.travel(player, { room: 'island', noRefund: true })) give(player, 10)
 }
 
 describe('an undone tick', () => {
@@ -42,12 +42,12 @@ describe('an undone tick', () => {
     const { rig, first, ann, room, fail } = await den()
     await fail(ferry)
     await rig.run(1_000)
-    // The same after an `await`, although the journal takes a keyframe before the next tick.
-    ferry(room().forRules)
+    // The same between two ticks, although the journal takes a keyframe before the next tick.
+    room().forRules.call(() => ferry(room().forRules))
     room().backup.keyframe()
     await fail()
     expect([await ann.ask('look'), first.host.stats.roomsMade]).toEqual([{ gold: 100 }, 1])
-    ferry(room().forRules)
+    room().forRules.call(() => ferry(room().forRules))
     await rig.run(500)
     expect([ann.closed, first.host.runner.roomNamed('island').seats.free.taken]).toEqual(['TRAVEL', 1])
   })

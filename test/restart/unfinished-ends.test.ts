@@ -19,8 +19,11 @@ async function unfinished(setting) {
   const { rig, ann, bugs, rules, start, version } = gold
   const endOutage = rig.outage('lost', /^save$/)
   bugs.losesReceipts = true
-  gold.first.host.rooms.get('den').scheduleEvery('bell', 100)
-  gold.first.host.rooms.get('den').setAttributes({ chest: 1 })
+  const den = gold.first.host.rooms.get('den')
+  den.call(() => {
+    den.scheduleEvery('bell', 100)
+    den.setAttributes({ chest: 1 })
+  })
   await ann.ask('sell')
   ann.client.send('win', {})
   await rig.run(500)

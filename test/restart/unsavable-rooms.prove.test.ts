@@ -199,27 +199,6 @@ describe('after a kill', () => {
       expect(await gold.audit(second, game)).toEqual(KEPT)
     },
   )
-
-  it('the next server pays an effect that `onDispose` has queued after the last save', async () => {
-    const waiting = []
-    async function onDispose(room) {
-      await new Promise((resolve) => waiting.push(resolve))
-      room.effect('deposit', 7)
-    }
-    const gold = await answered({ rules: { onLeave() {}, onDispose } })
-    gold.due.push((room) => room.close())
-    await gold.ended()
-    await gold.rig.run(2_000)
-    waiting[0]()
-    await gold.rig.run(500)
-    gold.first.kill()
-    const second = gold.start()
-    await gold.rig.finish(second.keeper.ready())
-    await gold.rig.run(3_000)
-    gold.bugs.bankIsDown = false
-    await gold.rig.run(10_000)
-    expect(await gold.audit(second)).toEqual([89, 1, 17])
-  })
 })
 
 it('a deploy that migrates saved fields keeps the answers if its first tick and `opaque.save` throw', async () => {

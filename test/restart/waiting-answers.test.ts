@@ -18,8 +18,10 @@ describe('in a cluster', () => {
     }
     const rig = new ResumeRig(WAYS[way].game, { ...rules, ...changes }, { game: yardGame(), rules })
     const { player } = await rig.join('ann')
-    rig.room.effect('ask', 1)
-    rig.room.effect('ask', 10, { player })
+    rig.room.call(() => {
+      rig.room.effect('ask', 1)
+      rig.room.effect('ask', 10, { player })
+    })
     rig.rig.run(500)
     await WAYS[way].go(rig)
     yard.isOpen = true
@@ -173,10 +175,10 @@ describe('without a real database', () => {
     for (let n = 0; n < 32; n++) buy(match)
     expect(() => buy(match)).toThrow('already waits for 32 answers')
     await match.stop()
-    const onJoin = vi.fn(async (room, player) => {
+    const charge = vi.fn((room, player) => {
       expect(() => room.effect('charge', null, { player })).toThrow('already waits for 32 answers')
     })
-    await visit(rulesOf(never, grant, { onJoin: async (room, player) => onJoin(room, player) }), match.database)
-    expect(onJoin).toHaveResolved()
+    await visit(rulesOf(never, grant, { onJoin: async (room, player) => () => charge(room, player) }), match.database)
+    expect(charge).toHaveReturned()
   })
 })

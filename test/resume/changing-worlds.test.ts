@@ -76,10 +76,11 @@ async function day({ game, rules }, saved, play = nothing) {
   const log = ({ event, message }) => lines.push(`${event} ${message}`)
   const lab = new Lab({ seed: 1, game, rules: { onCreate: furnish, ...rules }, log, tapDatabase, development: false })
   await lab.join({ path: { rttMs: 20 }, displayHz: 0 })
-  play(lab.host.rooms.get('main'), lab.host.runner.roomNamed('main'))
+  const room = lab.host.rooms.get('main')
+  room.call(() => void play(room, lab.host.runner.roomNamed('main')))
   await lab.run(100)
   // The last save would move the pending effect from the world into the outbox.
-  void lab.host.rooms.get('main')?.save()
+  void room.save()
   await lab.run(500)
   const whileAwake = writes.at(-1)
   lab.host.close()
@@ -194,9 +195,7 @@ it('all things can be renamed, and a rollback undoes that with what players have
     { coins: 700, kind: 'ruby', is: { damp: true }, home: { z: 2 }, sack: [{ kind: 'pick' }, { use: 3 }, { use: 8 }] },
   ])
   expect([terrain[0], attributes]).toEqual(['70 soil', { chief: 'ann' }])
-  const { saved } = await day(RENAMED, SAVED, (room) =>
-    room.call(() => Object.assign(room.world.box.at(0), { coins: 6 })),
-  )
+  const { saved } = await day(RENAMED, SAVED, (room) => Object.assign(room.world.box.at(0), { coins: 6 }))
   const [first, second] = WHOLE.chest
   const { calls, ...back } = contents(FIRST, saved)
   expect({ ...back, calls: WHOLE.calls }).toEqual({ ...WHOLE, chest: [{ ...first, gold: 6 }, second] })
@@ -228,7 +227,7 @@ it.each([
 
 it('a forgotten rename is logged, and can be added later', async () => {
   const grids = { ground: undefined, terrain: GROUND }
-  const forgot = await day(changed({ grids }), SAVED, (room) => room.call(() => room.world.terrain.set(2, 39, 'dirt')))
+  const forgot = await day(changed({ grids }), SAVED, (room) => room.world.terrain.set(2, 39, 'dirt'))
   expect(forgot.log).toMatch(/world-set-aside .*11 × ground/)
   const mended = changed({ grids, upgrade: { renamedFrom: { terrain: 'ground' } } })
   const { saved, log } = await day(mended, forgot.saved)
@@ -356,9 +355,7 @@ it('values that functions have converted do not come back a second time', async 
       },
     },
   })
-  const { saved } = await day(next, SAVED, (room) =>
-    room.call(() => Object.assign(room.world.chest.at(1), { cents: 0 })),
-  )
+  const { saved } = await day(next, SAVED, (room) => Object.assign(room.world.chest.at(1), { cents: 0 }))
   const { chest, ground, hasAside } = contents(FIRST, saved)
   expect([chest.map(({ gold }) => gold), ground, hasAside]).toEqual([[5, 0], WHOLE.ground, false])
 })
@@ -367,33 +364,29 @@ it('an entity that a rollback sets aside does not return without its way back', 
   const times = (factor) => (now, other) => Object.assign(other, { gold: now.gold * factor })
   const upgrade = { entities: { chest: times(1 / 5) }, back: { to: 'one', entities: { chest: times(5) } } }
   const [next, small] = [changed({ upgrade }), version({ max: 1 })]
-  const { saved } = await day(small, through(SAVED, next), (room) =>
-    room.call(() => room.despawn(room.world.chest.at(0))),
-  )
+  const { saved } = await day(small, through(SAVED, next), (room) => room.despawn(room.world.chest.at(0)))
   expect(contents(next, through(saved, small)).chest.map(({ gold }) => gold)).toEqual([140])
 })
 
 it('an attribute stays aside while the others leave no room for it', async () => {
   const pages = Array(3).fill('x'.repeat(10_000))
   const [first, both] = [{ log: [] }, { log: [], news: [] }].map((room) => version({ attributes: { room } }))
-  const { saved } = await day(both, SAVED, (room) => room.call(() => room.setAttributes({ news: pages })))
-  const full = await day(first, saved, (room) => room.call(() => room.setAttributes({ log: pages })))
-  const emptied = await day(both, through(full.saved, both), (room) => room.call(() => room.setAttributes({ log: [] })))
+  const { saved } = await day(both, SAVED, (room) => room.setAttributes({ news: pages }))
+  const full = await day(first, saved, (room) => room.setAttributes({ log: pages }))
+  const emptied = await day(both, through(full.saved, both), (room) => room.setAttributes({ log: [] }))
   expect(contents(both, emptied.saved).attributes).toEqual({ log: [], news: pages })
 })
 
 it('the part of an item finds its item in a list that was sorted, and ends with its entity', async () => {
   const next = changed({ fields: { gold: undefined, bag: bagOf({ wear: undefined }) } })
   const { saved } = await day(next, SAVED, (room) => {
-    room.call(() => {
-      room.world.chest.at(1).bag = [
-        { kind: 'coin' },
-        { kind: 'gem', is: { hot: true } },
-        { kind: 'key' },
-        { kind: 'key' },
-      ]
-      room.despawn(room.world.chest.at(0))
-    })
+    room.world.chest.at(1).bag = [
+      { kind: 'coin' },
+      { kind: 'gem', is: { hot: true } },
+      { kind: 'key' },
+      { kind: 'key' },
+    ]
+    room.despawn(room.world.chest.at(0))
   })
   const { chest, hasAside } = contents(FIRST, saved)
   expect([chest.length, chest[0].bag.map(({ wear }) => wear), hasAside]).toEqual([1, [0, 3, 0, 8], false])
@@ -401,7 +394,7 @@ it('the part of an item finds its item in a list that was sorted, and ends with 
 
 it('steps do not get an id that an entity aside has, or refers to', async () => {
   const key = 2 ** 30 + 2 ** 19
-  const { saved } = await day(FIRST, SAVED, (room) => room.call(() => room.spawn('chest', { gold: 500, next: key })))
+  const { saved } = await day(FIRST, SAVED, (room) => room.spawn('chest', { gold: 500, next: key }))
   let taken: boolean[] = []
   await day(changed({ fields: { gold: int(0, 99) } }), saved, (_, { match }) => {
     taken = [key, key + 1].map((id) => match.sim.context.referred.has(id))
@@ -411,7 +404,7 @@ it('steps do not get an id that an entity aside has, or refers to', async () => 
 
 it('cells return to a grid whose initial value was gone, and an entity to a seat that was', async () => {
   const first = version({ grids: { ground: grid(40, 40, enumeration('void', 'grass', 'dirt', 'lava')) } })
-  const { saved } = await day(first, undefined, (room) => room.call(() => room.spawn('tree', { owner: 4 })))
+  const { saved } = await day(first, undefined, (room) => room.spawn('tree', { owner: 4 }))
   const next = changed({ maxPlayers: 2 })
   expect(cutsOf(next, saved)).toEqual(['1 tree aside', '1589 ground aside'])
   expect(contents(first, through(saved, next))).toEqual(contents(first, saved))
@@ -450,14 +443,16 @@ describe('a running room', { tags: ['long'] }, () => {
   it('keeps an item of a newer release through a rollback, a failover and the next release', async () => {
     const resumeRig = new ResumeRig(older())
     await resumeRig.join('ann')
-    for (const size of [9, 2]) resumeRig.room.spawn('box', { size })
+    resumeRig.room.call(() => {
+      for (const size of [9, 2]) resumeRig.room.spawn('box', { size })
+    })
     resumeRig.rig.run(100)
     resumeRig.move()
     resumeRig.rig.run(6_000)
     expect([sizesIn(resumeRig), resumeRig.log.includes('1 × box')]).toEqual([[2], true])
     resumeRig.kill()
     expect(resumeRig.core.backup.keyframe().session).toSatisfy((notes) => Buffer.from(notes).includes('yard@old'))
-    resumeRig.room.spawn('box', { size: 3 })
+    resumeRig.room.call(() => resumeRig.room.spawn('box', { size: 3 }))
     resumeRig.rig.run(6_000)
     resumeRig.move(resumeRig.rig.shards[0])
     expect([resumeRig.owner === resumeRig.rig.shards[0], sizesIn(resumeRig)]).toEqual([true, [9, 2, 3]])
@@ -468,7 +463,7 @@ describe('a running room', { tags: ['long'] }, () => {
     const resumeRig = new ResumeRig(undefined, { timers: { chime: (_, data) => calls.push(data) } })
     resumeRig.sleep()
     resumeRig.open(1)
-    resumeRig.room.schedule('chime', 8_000, 'noon')
+    resumeRig.room.call(() => resumeRig.room.schedule('chime', 8_000, 'noon'))
     resumeRig.sleep()
     resumeRig.open(0)
     await resumeRig.join('ann')
@@ -486,11 +481,11 @@ describe('a running room', { tags: ['long'] }, () => {
   ])('stays on its version while a kept entity of a player %s, and is converted on waking', async (_, game, why) => {
     const resumeRig = new ResumeRig(game, { keepEntities: true })
     const { player } = await resumeRig.join('ann')
-    resumeRig.room.spawn('box', { size: 9, owner: player.seat })
+    resumeRig.room.call(() => resumeRig.room.spawn('box', { size: 9, owner: player.seat }))
     resumeRig.rig.run(100)
     resumeRig.move()
     expect([resumeRig.owner === resumeRig.rig.shards[0], resumeRig.log.includes(why)]).toEqual([true, true])
-    resumeRig.room.world.box.at(0).owner = 0
+    resumeRig.room.call(() => (resumeRig.room.world.box.at(0).owner = 0))
     resumeRig.sleep()
     resumeRig.open(1)
     expect(resumeRig.log).toContain('1 × box')
@@ -499,13 +494,13 @@ describe('a running room', { tags: ['long'] }, () => {
   it('does not move to rules under which it does not last, and those leave its world alone', async () => {
     const resumeRig = new ResumeRig(older(), { lasting: false })
     await resumeRig.join('ann')
-    resumeRig.room.spawn('box', { size: 1 })
+    resumeRig.room.call(() => resumeRig.room.spawn('box', { size: 1 }))
     resumeRig.move()
     expect(resumeRig.log).toContain('its world lasts, but not by these rules')
     resumeRig.sleep()
     resumeRig.open(1)
     expect(sizesIn(resumeRig)).toEqual([])
-    resumeRig.room.spawn('box', { size: 4 })
+    resumeRig.room.call(() => resumeRig.room.spawn('box', { size: 4 }))
     resumeRig.move(resumeRig.rig.shards[0])
     resumeRig.rig.run(1_000)
     expect(resumeRig.log).toContain('the database has a saved world with this id')
@@ -521,7 +516,7 @@ describe('a running room', { tags: ['long'] }, () => {
     async function deployed() {
       const resumeRig = new ResumeRig(older(), rules, { game: older(), rules: { ...rules, lasting: false } })
       await resumeRig.join('ann')
-      resumeRig.room.spawn('box', { size: 3 })
+      resumeRig.room.call(() => resumeRig.room.spawn('box', { size: 3 }))
       resumeRig.rig.run(100)
       return resumeRig
     }
@@ -538,7 +533,7 @@ describe('a running room', { tags: ['long'] }, () => {
       resumeRig[how]()
       resumeRig.rig.run(1_000)
       expect(isSaved(resumeRig)).toBe(true)
-      resumeRig.room.spawn('box', { size: 4 })
+      resumeRig.room.call(() => resumeRig.room.spawn('box', { size: 4 }))
       resumeRig.sleep()
       resumeRig.open(2)
       expect(sizesIn(resumeRig)).toEqual([3, 4])

@@ -6,20 +6,27 @@ import { defineCharacter, defineGame, int, watchable } from 'tickmesh'
 import { expect, it } from 'vitest'
 import { keepPast, pastOf } from '../../server/src/features/console/replay-buffer-controller.ts'
 import type { ReplayClip } from '../../server/src/features/console/replay-clip.ts'
+import { deliver } from '../../server/src/features/deliveries/deliver.ts'
+import { readWorld } from '../../server/src/features/worlds/stored-world.ts'
 import { ROSTER } from '../../server/src/room/api/ranked-reserved-names.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 
-const entities = { hero: { fields: { gold: int(0, 99) } } }
+const entities = { hero: { fields: { gold: int(0, 99) } }, sign: { fields: { gold: int(0, 99) } } }
 const game = defineGame({ id: 'all', tickRate: 20, maxPlayers: 2, input: {}, watch: watchable(), entities })
-const purse = defineCharacter({ initial: { gold: 0 } })
+const purse = defineCharacter({ initial: { gold: 0, gifts: 0 } })
 const rules = {
+  lasting: true,
   character: purse,
   savedFields: { hero: ['gold'] },
+  answers: { gift: (_room, { player }) => void purse.change(player, (own) => own.gifts++) },
+  onCreate: (room) => void room.spawn('sign', {}),
   onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
 }
 const roster = { id: 'one', queue: 'duel', teams: ['ann', 'bob'].map((account) => [{ account, name: account }]) }
 const goldIn = (world) => world.hero.ownedBy(1)?.gold
+const ask = (store, name, given) => new Promise((resolve) => store.ask(name, given, ({ result }) => resolve(result)))
+const savedAnn = async (store) => JSON.parse((await ask(store, 'exportAccount', { account: 'ann' })).characters[0].data)
 
 async function openMatch() {
   const memory = new MemoryStore(() => 0)
@@ -45,11 +52,15 @@ async function openMatch() {
   await cluster.join({ auth: 'ann' })
   const bob = await cluster.join({ auth: 'bob' })
   const core = () => cluster.owner.server.host.runner.roomNamed('main')
-  return { cluster, asked, recordings, bob, core, player: (seat) => core().forRules.players.get(seat) }
+  return { cluster, memory, asked, recordings, bob, core, player: (seat) => core().forRules.players.get(seat) }
 }
 
 /** One case for each folder of features/. A case starts its feature, and returns checks that get player 1's gold. */
 const FEATURES = {
+  characters: ({ player, memory }) => ({
+    works: (gold) => expect(purse.of(player(1)).gold).toBe(gold),
+    closed: async (gold) => expect(await savedAnn(memory)).toMatchObject({ gold }),
+  }),
   console: ({ core }) => {
     let clip: ReplayClip
     const shown = () =>
@@ -64,6 +75,17 @@ const FEATURES = {
         expect(await shown()).toBe(gold)
       },
       closed: async (gold) => expect(await shown()).toBe(gold - 1),
+    }
+  },
+  deliveries: ({ cluster, player, memory }) => {
+    const parts = { database: { request: (name, given) => ask(memory, name, given) }, games: [{ game, rules }] }
+    return {
+      async works(gold) {
+        await deliver(parts, { account: 'ann', name: 'gift', data: null, id: `order-${gold}` })
+        await cluster.run(6_000)
+        expect(purse.of(player(1)).gifts).toBe(gold)
+      },
+      closed: async (gold) => expect(await savedAnn(memory)).toMatchObject({ gifts: gold - 1 }),
     }
   },
   outbox: ({ asked }) => {
@@ -111,12 +133,20 @@ const FEATURES = {
     bob.onFrame((view, { watching }) => {
       shown = [watching?.seat, goldIn(view)]
     })
-    player(2).watch(player(1))
+    core().forRules.call(() => player(2).watch(player(1)))
     return {
       works: (gold) => expect([player(2).watching, shown]).toEqual([1, [1, gold]]),
       // The screen stays on the watched player, and the client still gets the last snapshot.
       closed: (gold) => expect([bob.open, shown[0], goldIn(bob.debug.server)]).toEqual([false, 1, gold]),
     }
+  },
+  worlds: ({ cluster, core, asked }) => {
+    function isSaved(gold) {
+      const rows = asked.filter(({ name }) => name === 'save').flatMap(({ text }) => JSON.parse(text).rows)
+      const { content } = rows.findLast(({ key, content }) => key === 'room:all:main' && content)
+      expect(readWorld({ game, rules }, content).match.sim.world.byName.sign.at(0).gold).toBe(gold)
+    }
+    return { works: (gold) => cluster.until(core().forRules.save()).then(() => isSaved(gold)), closed: isSaved }
   },
 }
 
@@ -135,7 +165,11 @@ it('all features work after the room was idle, has migrated and has failed over,
   const cases = []
   for (const use of Object.values(FEATURES)) cases.push(await use(match))
   let gold = 0
-  const earn = () => expect(++core().forRules.world.hero.ownedBy(1).gold).toBe(++gold)
+  function earn() {
+    const room = core().forRules
+    room.call(() => (room.world.sign.at(0).gold = ++room.world.hero.ownedBy(1).gold))
+    expect(goldIn(room.world)).toBe(++gold)
+  }
   const allWork = async () => {
     earn()
     await cluster.run(2_000)
@@ -153,8 +187,10 @@ it('all features work after the room was idle, has migrated and has failed over,
   await allWork()
 
   earn()
-  core().forRules.rate([1, 2])
-  core().forRules.close()
+  core().forRules.call(() => {
+    core().forRules.rate([1, 2])
+    core().forRules.close()
+  })
   await cluster.run(2_000)
   for (const { closed } of cases) await closed(gold)
 })

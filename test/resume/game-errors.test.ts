@@ -318,8 +318,10 @@ it.each(
     await rig.run(1_000)
     await rig.join('ann', `ann-${n}`, version.game).catch(() => {})
     const guest = await rig.join(`guest ${n}`, `room-${n}`, version.game)
-    for (const { players } of server.host.rooms.values())
-      for (const player of players.values()) version.rules.character.change(player, (saved) => void saved.gold++)
+    for (const room of server.host.rooms.values())
+      room.call(() => {
+        for (const player of room.players.values()) version.rules.character.change(player, (saved) => void saved.gold++)
+      })
     await rig.run(3_000)
     expect(guest.open).toBe(true)
     if (n === 0) server.host.runner.closeRoom('ann-0', { code: 'ROOM_CLOSED', message: '' })

@@ -190,7 +190,7 @@ describe('the past of a room', () => {
     const way = WAYS[name]
     const resumeRig = new ResumeRig(way.game, { rests: false })
     await resumeRig.join('ann')
-    resumeRig.room.spawn('box', { size: 3 })
+    resumeRig.room.call(() => resumeRig.room.spawn('box', { size: 3 }))
     resumeRig.rig.run(500)
     for (const { server } of resumeRig.rig.shards) Reflect.get(server.host.runner, 'options').keepPast = keepPast
     await way.go(resumeRig)

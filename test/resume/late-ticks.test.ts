@@ -9,9 +9,11 @@ function wakeAt(resumeRig: ResumeRig, tick: number): void {
   time.handle.wake()
   skipTicks(match, tick, false)
   time.handle.renumber(tick)
-  resumeRig.room.spawn('box', { size: 7 })
-  resumeRig.room.schedule('ring', 30_000, 'late')
-  resumeRig.room.effect('post', 'late')
+  resumeRig.room.call(() => {
+    resumeRig.room.spawn('box', { size: 7 })
+    resumeRig.room.schedule('ring', 30_000, 'late')
+    resumeRig.room.effect('post', 'late')
+  })
   resumeRig.sleep()
   resumeRig.open()
 }

@@ -15,8 +15,10 @@ async function played(way, rules = { state: FIRST }) {
   const next = yardGame({ build: way === 'upgrade' ? 'two' : 'one', hasState: rules.state !== undefined })
   const yard = new ResumeRig(next, rules, { game: yardGame({ hasState: true }), rules: { state: FIRST } })
   await yard.join('ann')
-  Object.assign(yard.room.state, PLAYED)
-  delete yard.room.state.winner
+  yard.room.call(() => {
+    Object.assign(yard.room.state, PLAYED)
+    delete yard.room.state.winner
+  })
   yard.rig.run(100)
   return yard
 }
@@ -68,7 +70,7 @@ describe.each(['upgrade', 'waking'])('a rollback by %s', (way) => {
     const later = { game: yardGame({ build: 'two', hasState: true }), rules }
     const yard = new ResumeRig(yardGame({ hasState: true }), earlier, later)
     await yard.join('ann')
-    Object.assign(yard.room.state, { pile: [3, 1], round: 2 })
+    yard.room.call(() => Object.assign(yard.room.state, { pile: [3, 1], round: 2 }))
     yard.rig.run(100)
     await WAYS[way].go(yard)
     return yard
@@ -104,19 +106,19 @@ it('a copy gets only the change of a large state, and a change that it gets twic
     privateState.note(notes, which)
     return packNotes(notes)
   }
-  room.state.deck = Array.from({ length: 5_000 }, (_, n) => ({ card: n, owner: 'nobody' }))
+  room.call(() => (room.state.deck = Array.from({ length: 5_000 }, (_, n) => ({ card: n, owner: 'nobody' }))))
   notesOf('changes')
-  room.state.deck.shift()
+  room.call(() => room.state.deck.shift())
   const keyframe = notesOf('all')
-  room.state.deck[2_000].owner = 'ann'
+  room.call(() => (room.state.deck[2_000].owner = 'ann'))
   const changes = notesOf('changes')
   expect([keyframe.length > 100_000, changes.length < 150]).toEqual([true, true])
 
   const copy = new ReplicaStateTables()
   for (const bytes of [keyframe, changes, changes]) expect(copy.apply(unpackNotes(bytes))).toBe(true)
   expect(copy.rowsOf(PRIVATE_STATE)[0].value).toEqual(privateState.now)
-  room.state.round++
+  room.call(() => room.state.round++)
   notesOf('changes')
-  room.state.round++
+  room.call(() => room.state.round++)
   expect(copy.apply(unpackNotes(notesOf('changes')))).toBe(false)
 })

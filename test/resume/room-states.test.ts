@@ -15,7 +15,7 @@ const LOST = { code: 'CONNECTION_LOST', message: '' } as const
 /** Longer than a room waits for pages that reload. */
 const SETTLED_MS = 11_000
 
-/** The first three serve a match that cannot resume: see refused-matches.test.ts. interrupted-joins.test.ts covers `UNFINISHED_JOINS`. */
+/** The first three serve a match that cannot resume: see refused-matches.test.ts. interrupted-joins.prove.test.ts covers `UNFINISHED_JOINS`. */
 const {
   NEWER_FIELDS: _,
   WORLD_CHECKPOINT: _world,
@@ -32,8 +32,10 @@ const {
 
 const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   async LISTING(yard) {
-    yard.room.list({ attributes: { mode: 'tag' } })
-    yard.room.setSeats(3)
+    yard.room.call(() => {
+      yard.room.list({ attributes: { mode: 'tag' } })
+      yard.room.setSeats(3)
+    })
     return () => expect(yard.core.match.listing).toEqual({ attributes: { mode: 'tag' }, seats: 3 })
   },
   async RANDOM(yard) {
@@ -43,25 +45,34 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     return (isKept) => expect(yard.room.random() === twin.next()).toBe(isKept)
   },
   async PRIVATE_STATE(yard) {
-    yard.room.state.notes.push({ text: 'a' })
-    yard.room.state.turns = { ann: 1, bob: 2 }
+    yard.room.call(() => {
+      yard.room.state.notes.push({ text: 'a' })
+      yard.room.state.turns = { ann: 1, bob: 2 }
+    })
     yard.rig.run(100)
-    yard.room.state.notes[0].text = 'b'
-    delete yard.room.state.turns.ann
-    yard.room.state.turns.ann = 1
+    yard.room.call(() => {
+      yard.room.state.notes[0].text = 'b'
+      delete yard.room.state.turns.ann
+      yard.room.state.turns.ann = 1
+    })
     return () => expect(JSON.stringify(yard.room.state)).toBe('{"notes":[{"text":"b"}],"turns":{"bob":2,"ann":1}}')
   },
   async TIMERS(yard) {
-    for (const data of ['a', 'b', 'c']) yard.room.schedule('ring', 5_000, data)
-    yard.room.schedule('ring', 5_000, 'never').cancel()
+    yard.room.call(() => {
+      for (const data of ['a', 'b', 'c']) yard.room.schedule('ring', 5_000, data)
+      yard.room.schedule('ring', 5_000, 'never').cancel()
+    })
     return () => {
-      expect([yard.room.unschedule('ring', 'b'), yard.room.unschedule('ring', 'b')]).toEqual([true, false])
+      expect(yard.room.call(() => [yard.room.unschedule('ring', 'b'), yard.room.unschedule('ring', 'b')])).toEqual([
+        true,
+        false,
+      ])
       yard.rig.run(SETTLED_MS + 5_000)
       expect(yard.calls).toEqual(['ring a', 'ring c'])
     }
   },
   async EFFECTS(yard) {
-    yard.room.effect('post', 'a')
+    yard.room.call(() => yard.room.effect('post', 'a'))
     return (_isKept, way) => {
       // A world that sleeps leaves its effects to the outbox.
       expect(yard.core.core.effects.pending).toMatchObject(way === 'waking' ? [] : [{ name: 'post', data: 'a' }])
@@ -82,16 +93,17 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     return () => expect(yard.core.core.states.notes('world')).toContainEqual(['aside', 0, bytes, []])
   },
   async KICKS(yard) {
-    yard.room.kick((await yard.join('bob')).player, 'Go home.')
+    const { player } = await yard.join('bob')
+    yard.room.call(() => yard.room.kick(player, 'Go home.'))
     return () => expect(yard.join('bob')).rejects.toThrow('Go home.')
   },
   async ROOM_GRACE(yard) {
-    yard.room.setGrace(77_000)
+    yard.room.call(() => yard.room.setGrace(77_000))
     return () => expect(yard.core.graces.of('anyone')).toBe(77_000)
   },
   async PLAYER_GRACES(yard) {
     const { player } = await yard.join('bob')
-    player.setGrace(88_000)
+    yard.room.call(() => player.setGrace(88_000))
     return (isKept) => expect(yard.core.graces.of(player.id) === 88_000).toBe(isKept)
   },
   async SESSIONS(yard) {
@@ -104,7 +116,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   },
   async TEAMS(yard) {
     const { player } = await yard.join('bob')
-    player.team = 7
+    yard.room.call(() => (player.team = 7))
     return (isKept) => expect(yard.room.players.get(player.seat)?.team).toBe(isKept ? 7 : undefined)
   },
   async IDLE_TIMES(yard) {
@@ -124,7 +136,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   },
   async SAVED_ROWS(yard) {
     const { player } = await yard.join('bob')
-    purse.change(player, (data) => void Object.assign(data, { gold: 5 }))
+    yard.room.call(() => purse.change(player, (data) => void Object.assign(data, { gold: 5 })))
     return async (isKept) => {
       const again = isKept ? yard.room.players.get(player.seat) : (await yard.join('bob')).player
       expect(again && purse.of(again)).toEqual({ gold: 5 })
@@ -132,7 +144,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   },
   async OWNED_EFFECTS(yard) {
     const { player } = await yard.join('bob')
-    yard.room.effect('ask', 'a', { player })
+    yard.room.call(() => yard.room.effect('ask', 'a', { player }))
     // After a sleep, the database has it instead.
     return (isKept) =>
       expect(yard.core.core.states.notes('session').some(([kind]) => kind === 'owned-effect')).toBe(isKept)
@@ -159,7 +171,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   },
   async DEPARTURES(yard) {
     const { client, player } = await yard.join('bob')
-    expect(yard.room.travel(player, { room: 'cave' })).toBe(true)
+    expect(yard.room.call(() => yard.room.travel(player, { room: 'cave' }))).toBe(true)
     return (isKept) => {
       const again = yard.owner?.server.connect()
       again?.hello({ room: 'main', resume: client.welcome?.resume, epoch: client.welcome?.epoch })
@@ -169,7 +181,7 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   },
   async DUE_TRAVELS(yard) {
     const { player } = await yard.join('bob', false)
-    expect(yard.room.travel(player, { room: 'cave' })).toBe(true)
+    expect(yard.room.call(() => yard.room.travel(player, { room: 'cave' }))).toBe(true)
     return () => {
       yard.rig.run(SETTLED_MS)
       expect(yard.room.players.has(player.seat)).toBe(false)
@@ -183,10 +195,12 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
   async WATCHES(yard) {
     const { player } = await yard.join('bob')
     const ann = yard.room.players.get(1)
-    ann.watch(player)
-    player.watch(ann)
+    yard.room.call(() => {
+      ann.watch(player)
+      player.watch(ann)
+    })
     yard.rig.run(100)
-    player.watch(undefined)
+    yard.room.call(() => player.watch(undefined))
     return (isKept) =>
       expect([1, 2].map((seat) => yard.room.players.get(seat)?.watching)).toEqual([isKept ? 2 : undefined, undefined])
   },
@@ -275,7 +289,8 @@ describe.each(['upgrade', 'restart'] as const)('a release that adds the first te
 
   it('is refused if the rules have kept a text in player.team', { tags: ['long'] }, async () => {
     const give: Case = async (yard) => {
-      Object.assign((await yard.join('bob')).player, { team: 'red' })
+      const { player } = await yard.join('bob')
+      yard.room.call(() => Object.assign(player, { team: 'red' }))
       return () => {}
     }
     expect((await goOn(way, give, game)).yard.log).toContain('player.team is "red"')
@@ -298,7 +313,7 @@ describe('the Timer of a named timer', () => {
   async function ringing() {
     const yard = new ResumeRig()
     await yard.join('ann')
-    const timer = yard.room.schedule('ring', 5_000, 'old')
+    const timer = yard.room.call(() => yard.room.schedule('ring', 5_000, 'old'))
     yard.rig.run(100)
     return { yard, timer }
   }
@@ -317,9 +332,8 @@ describe('the Timer of a named timer', () => {
         yard.rig.run(1_000)
         yard.move(yard.rig.shards[0])
       }
-      yard.room.schedule('ring', 5_000, 'new')
-      timer.cancel()
-      timer.cancel()
+      yard.room.call(() => yard.room.schedule('ring', 5_000, 'new'))
+      for (let n = 0; n < 2; n++) yard.room.call(() => timer.cancel())
       yard.rig.run(7_000)
       expect(yard.calls).toEqual(['ring new'])
     },
@@ -340,7 +354,8 @@ describe('the Timer of a named timer', () => {
 it('a move does not reserve the seat of an earlier traveller again', async () => {
   const resumeRig = new ResumeRig()
   await resumeRig.join('ann')
-  resumeRig.room.travel((await resumeRig.join('bob')).player, { room: 'main' })
+  const { player } = await resumeRig.join('bob')
+  resumeRig.room.call(() => resumeRig.room.travel(player, { room: 'main' }))
   resumeRig.rig.run(200)
   const { reservations } = resumeRig.core.seats.free
   expect(reservations.size).toBe(1)
@@ -361,7 +376,7 @@ it.each(['move', 'failover', 'restart'] as const)(
     const { player } = await resumeRig.join('bob')
     // The seat becomes free in the tick after the kick, which this shard never runs.
     resumeRig.core.seats.enterAndLeave = () => {}
-    resumeRig.room.kick(player, 'Go home.')
+    resumeRig.room.call(() => resumeRig.room.kick(player, 'Go home.'))
     resumeRig.rig.run(100)
     await WAYS[way].go(resumeRig)
     // After a restart, the room first waits for its players.

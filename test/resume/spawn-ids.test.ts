@@ -100,12 +100,16 @@ describe('after 16,384 ticks, a step', () => {
     const match = testMatch(game, rules, { record: true })
     await match.join()
     const { room } = match
-    room.schedule('sow', 100)
-    room.schedule('sow', 100 + ROUND_MS)
+    room.call(() => {
+      room.schedule('sow', 100)
+      room.schedule('sow', 100 + ROUND_MS)
+    })
     await match.run(1_000)
     const { id } = room.world.tree.at(0)
-    refer(room, id)
-    room.despawn(room.find(id))
+    room.call(() => {
+      refer(room, id)
+      room.despawn(room.find(id))
+    })
     await match.run(ROUND_MS)
     const replay = new Replay(openJournal(match.recording(), game))
     while (replay.step());

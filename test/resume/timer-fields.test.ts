@@ -127,7 +127,7 @@ it('a world that has used up its ticks keeps its timers', { tags: ['long'] }, ()
   time.handle.wake()
   skipTicks(match, LAST_TICK, false)
   time.handle.renumber(LAST_TICK)
-  yard.room.spawn('crop', { wait: 500 })
+  yard.room.call(() => yard.room.spawn('crop', { wait: 500 }))
   yard.sleep()
   yard.open()
   expect([yard.room.tick < 100, yard.room.world.crop.at(0).wait]).toEqual([true, expect.closeTo(500, -0.5)])
@@ -153,7 +153,7 @@ const NEXT = { upgrade: { build: 'two', more: { mana: int(0, 9) } }, faster: { b
 it.each([...Object.keys(WAYS), 'faster'])('a timer runs out once after: %s', { tags: ['long'] }, async (way) => {
   const yard = new ResumeRig(gameOf(NEXT[way]), {}, { game: gameOf(), rules: {} })
   await yard.join('ann')
-  yard.room.spawn('crop', { wait: 40 })
+  yard.room.call(() => yard.room.spawn('crop', { wait: 40 }))
   yard.rig.run(3_000)
   await (WAYS[way] ?? WAYS.move).go(yard)
   const [crop] = yard.room.world.crop
@@ -163,7 +163,7 @@ it.each([...Object.keys(WAYS), 'faster'])('a timer runs out once after: %s', { t
   const left = crop.wait
   yard.rig.run(2_000)
   expect(left - crop.wait).toBeCloseTo(2, 0)
-  crop.wait = 1
+  yard.room.call(() => (crop.wait = 1))
   yard.rig.run(2_000)
   expect(crop.ends).toBe(1)
 })
@@ -177,7 +177,7 @@ it.each([
   async (_, edit) => {
     const yard = new ResumeRig(gameOf({ build: 'two', ...edit }), {}, { game: gameOf(), rules: {} })
     await yard.join('ann')
-    yard.room.spawn('crop', { wait: 5 })
+    yard.room.call(() => yard.room.spawn('crop', { wait: 5 }))
     yard.rig.run(1_000)
     const before = yard.room.world.crop.at(0).wait
     yard.restart()
@@ -201,7 +201,10 @@ it.each([
   async (way, next) => {
     const yard = new ResumeRig(gameOf(next), {}, { game: gameOf(), rules: {} })
     await yard.join('ann')
-    const [stunned] = [yard.room.spawn('crop', { wait: 0.5 }), yard.room.spawn('crop', { wait: 0.5 })]
+    const [stunned] = yard.room.call(() => [
+      yard.room.spawn('crop', { wait: 0.5 }),
+      yard.room.spawn('crop', { wait: 0.5 }),
+    ])
     isStunned = (it) => it.id === stunned.id
     onTestFinished(() => {
       isStunned = () => false

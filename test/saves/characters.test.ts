@@ -11,9 +11,11 @@ import { stored } from './knights.ts'
 import { withAnn } from './knights-lab.ts'
 import { hero, savingLab } from './saving-lab.ts'
 
-const pay = (from: Player, to: Player, gold: number) =>
-  room.call(() =>
-    hero.change([from, to], (a, b) => {
+type Trader = Awaited<ReturnType<ReturnType<typeof savingLab>['join']>>
+
+const pay = (from: Trader, to: Trader, gold: number) =>
+  from.room.call(() =>
+    hero.change([from.player, to.player], (a, b) => {
       a.gold -= gold
       b.gold += gold
     }),
@@ -21,13 +23,14 @@ const pay = (from: Player, to: Player, gold: number) =>
 
 async function market() {
   const rig = savingLab()
-  return { ...rig, ann: await rig.join('ann'), bob: await rig.join('bob') }
+  const ann = await rig.join('ann')
+  return { ...rig, room: ann.room, ann, bob: await rig.join('bob') }
 }
 
 it('a trade is saved by itself, and the room rests afterwards', async () => {
   const { lab, ann, bob, saved } = await market()
   await lab.run(5_000)
-  pay(ann.player, bob.player, 3)
+  pay(ann, bob, 3)
   await lab.run(2_200)
   expect([saved('ann'), saved('bob')]).toMatchObject([{ gold: 7 }, { gold: 13 }])
   expect(lab.host.rooms.get('main')?.stats.isResting).toBe(true)
@@ -35,11 +38,11 @@ it('a trade is saved by itself, and the room rests afterwards', async () => {
 
 it('a second tab in another room replaces the first, and gets its newest data', async () => {
   const { join, ann, bob, saved } = await market()
-  pay(ann.player, bob.player, 3)
+  pay(ann, bob, 3)
   const second = await join('ann', 'other')
   expect([hero.of(second.player).gold, ann.closed, saved('bob')]).toMatchObject([7, ['REPLACED'], { gold: 13 }])
-  expect(() => pay(ann.player, bob.player, 1)).toThrow('too late')
-  expect(() => pay(second.player, bob.player, 1)).toThrow('no player of this room')
+  expect(() => pay(ann, bob, 1)).toThrow('too late')
+  expect(() => pay(second, bob, 1)).toThrow('no player of this room')
 })
 
 it.each([1, 4])('a second tab replaces the first in a locked room with %i seats', async (maxPlayers) => {
@@ -55,7 +58,7 @@ it.each([1, 4])('a second tab replaces the first in a locked room with %i seats'
 })
 
 it('a change that cannot be saved whole changes no character', async () => {
-  const { ann, bob } = await market()
+  const { room, ann, bob } = await market()
   const circle: unknown[] = []
   circle.push(circle)
   const give = (item: unknown) => () =>
@@ -71,15 +74,15 @@ it('a change that cannot be saved whole changes no character', async () => {
   expect(give(new Map())).toThrow('a Map')
   expect(give(circle)).toThrow('levels deep')
   expect(give('€'.repeat(22_000))).toThrow('TOO_LARGE')
-  expect(() => pay(ann.player, ann.player, 1)).toThrow('same player twice')
+  expect(() => pay(ann, ann, 1)).toThrow('same player twice')
   expect(() => room.call(() => hero.change(ann.player, async (a) => a.gold++))).toThrow('async')
-  expect(() => room.call(() => hero.change(ann.player, () => pay(ann.player, bob.player, 1)))).toThrow('within change')
+  expect(() => room.call(() => hero.change(ann.player, () => pay(ann, bob, 1)))).toThrow('within change')
   expect(() => (hero.of(ann.player).bag as unknown[]).push(1)).toThrow(TypeError)
   expect([hero.of(ann.player), hero.of(bob.player)]).toEqual([hero.definition.initial, hero.definition.initial])
 })
 
 it('what a change takes out of a character is ordinary data afterwards, and what it puts in is copied', async () => {
-  const { ann, bob } = await market()
+  const { room, ann, bob } = await market()
   const sword = { wear: 0, gems: ['ruby'] }
   let taken = sword
   room.call(() => hero.change(ann.player, ({ bag }) => [bag.push(sword, sword), sword.wear++]))
@@ -93,7 +96,7 @@ it('what a change takes out of a character is ordinary data afterwards, and what
     }),
   )
   taken.wear = 5
-  hero.change(bob.player, ({ bag }) => bag.push(taken))
+  room.call(() => hero.change(bob.player, ({ bag }) => bag.push(taken)))
   expect([hero.of(ann.player).bag, hero.of(bob.player).bag]).toEqual([
     [{ wear: 1, gems: ['ruby'] }],
     [
@@ -104,7 +107,7 @@ it('what a change takes out of a character is ordinary data afterwards, and what
 })
 
 it('a change keeps the rest of the character, and neither reads nor serializes it', async () => {
-  const { ann } = await market()
+  const { room, ann } = await market()
   room.call(() => hero.change(ann.player, ({ bag }) => bag.push({ item: 'sword' }, { item: 'shield' })))
   const { bag } = hero.of(ann.player)
   const stringify = vi.spyOn(JSON, 'stringify')
@@ -132,7 +135,7 @@ it('a change in a call that throws reaches neither the character nor a save', as
   await lab.run(3_000)
   const room = lab.host.rooms.get('main')
   const write = vi.spyOn(SaveSession.prototype, 'write')
-  room.call(() => room?.schedule('spend', 0))
+  room?.call(() => room.schedule('spend', 0))
   await lab.run(100)
   const writes = write.mock.calls.length
   write.mockRestore()
@@ -163,14 +166,14 @@ it.each(['isAway', 'losesAnswers'] as const)(
   async (fault) => {
     const { lab, join, ann, bob, database, saved, events } = await market()
     database[fault] = true
-    pay(ann.player, bob.player, 3)
+    pay(ann, bob, 3)
     let isDurable = false
     void lab.host.rooms
       .get('main')
       ?.save()
       .then(() => (isDurable = true))
     await expect(join('cat', 'other')).rejects.toThrow('database does not answer')
-    pay(ann.player, bob.player, 1)
+    pay(ann, bob, 1)
     for (const { page } of [ann, bob]) void page.leave()
     await lab.run(20_000)
     expect([isDurable, lab.host.rooms.has('main')]).toEqual([false, true])
@@ -189,7 +192,7 @@ it.each(['isAway', 'losesAnswers'] as const)(
 it('a room whose run was deleted closes, and saves no half of a trade', async () => {
   const { lab, ann, bob, memory, saved } = await market()
   await lab.run(3_000)
-  pay(ann.player, bob.player, 3)
+  pay(ann, bob, 3)
   memory.ask('deleteAccount', { account: 'ann', silentMs: 0 }, () => {})
   await lab.run(3_000)
   expect([bob.closed, saved('bob')]).toMatchObject([['ROOM_LOST'], { gold: 10 }])
@@ -197,7 +200,7 @@ it('a room whose run was deleted closes, and saves no half of a trade', async ()
 
 it('a newer server migrates the data, and an older one refuses it and leaves it as it is', async () => {
   const { lab, ann, bob, memory, saved } = await market()
-  pay(ann.player, bob.player, 3)
+  pay(ann, bob, 3)
   lab.host.close()
   await lab.run(100)
   const richer = defineCharacter({
@@ -230,7 +233,7 @@ it('saved data whose migration fails, or makes it huge, is refused with the caus
 
 it('a character that `initial` has made too large loads, and may change, but not grow', async () => {
   const wordy = defineCharacter({ initial: { diary: '', notes: 'x'.repeat(9_000), gold: 10 } })
-  const { player } = await savingLab(wordy, withAnn({ diary: 'x'.repeat(65_000) })).join('ann')
+  const { room, player } = await savingLab(wordy, withAnn({ diary: 'x'.repeat(65_000) })).join('ann')
   room.call(() => wordy.change(player, (data) => data.gold++))
   expect(() => room.call(() => wordy.change(player, (data) => (data.gold *= 10)))).toThrow('TOO_LARGE')
   expect(wordy.of(player).gold).toBe(11)
@@ -247,7 +250,7 @@ const BAD_SCORES: [string, (gold: number) => Record<string, number>, number][] =
 it.each(BAD_SCORES)('a change that causes %s in `boards` throws, and changes nothing', async (_, scoresOf) => {
   const ranked = defineCharacter({ initial: { gold: 1 }, boards: ({ gold }) => ({ name: '', scores: scoresOf(gold) }) })
   const { join, events } = savingLab(ranked)
-  const { player } = await join('ann')
+  const { room, player } = await join('ann')
   expect(() => room.call(() => ranked.change(player, (data) => (data.gold = 4)))).toThrow(
     /BAD_ARGUMENT.*(leaderboard|`boards`)/,
   )
@@ -257,7 +260,8 @@ it.each(BAD_SCORES)('a change that causes %s in `boards` throws, and changes not
 it.each(BAD_SCORES)('%s in `boards` of stored data stops neither a join nor a change', async (_, scoresOf, count) => {
   const ranked = defineCharacter({ initial: { gold: 1 }, boards: ({ gold }) => ({ name: '', scores: scoresOf(gold) }) })
   const { lab, join, saved, events } = savingLab(ranked, withAnn({ gold: 2 }))
-  ranked.change((await join('ann')).player, (data) => (data.gold = 4))
+  const { room, player } = await join('ann')
+  room.call(() => ranked.change(player, (data) => (data.gold = 4)))
   await lab.run(2_200)
   expect([saved('ann'), events()]).toEqual([{ gold: 4 }, ['score-left-out']])
   expect(Object.keys(unpackCharacter(ranked.definition, 0, '{"gold":4}').content.boards?.scores ?? {})).toHaveLength(
@@ -271,7 +275,7 @@ it('a removed property stays away, and an added one comes, through releases and 
   const database = withAnn({ weapon: 'sword' })
   async function visit(release: typeof one, edit: (data: Record<string, unknown>) => unknown = () => {}) {
     const { lab, join } = savingLab(release, database)
-    const { player } = await join('ann')
+    const { room, player } = await join('ann')
     const found = release.of(player)
     room.call(() => release.change(player, edit))
     lab.host.close()
@@ -306,7 +310,7 @@ it.each([
   const boards = ({ gold }: { gold: number }) => ({ name: '', scores: { ...deleted, [`level${gold}`]: 1 } })
   const ranked = defineCharacter({ initial: { gold: 1 }, boards })
   const { join, events } = savingLab(ranked)
-  const { player } = await join('ann')
+  const { room, player } = await join('ann')
   room.call(() => {
     for (const gold of [2, 3]) ranked.change(player, (data) => (data.gold = gold))
   })

@@ -15,8 +15,9 @@ const CUTS = Object.entries({
 })
 
 it('a copy that fits comes back with what was earned', async () => {
-  const { join, stop, database } = knightsLab(byHand(), withAnn(RICH))
-  ;(await join('ann')).knight().gold += 5
+  const { room, join, stop, database } = knightsLab(byHand(), withAnn(RICH))
+  const { knight } = await join('ann')
+  room().call(() => (knight().gold += 5))
   await stop()
   expect(stored(database, 'ann')).toEqual({ ...RICH, gold: 1_005 })
 })
@@ -45,11 +46,11 @@ it.each(['an unknown name in a list', 'a shorter list', 'an unknown part in a li
 
 it('a badge that saturates shows a saved number, and limits neither the join nor a change', async () => {
   const { onLeave: _, ...showsOnly } = byHand()
-  const { join, events } = knightsLab(showsOnly, withAnn(RICH), knights({ gold: saturates(int(0, 99)) }))
+  const { room, join, events } = knightsLab(showsOnly, withAnn(RICH), knights({ gold: saturates(int(0, 99)) }))
   const { player, knight } = await join('ann')
   expect(knight().gold).toBe(99)
   for (const gold of [2_000, 99]) {
-    room.call(() => character.change(player, (data) => Object.assign(data, { gold })))
+    room().call(() => character.change(player, (data) => Object.assign(data, { gold })))
     expect([character.of(player).gold, events()]).toEqual([gold, []])
   }
 })

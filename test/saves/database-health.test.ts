@@ -22,7 +22,7 @@ it('while only the large saves of one room fail, the database stays away', async
   const [ann, bob] = [await join('ann'), await join('bob', 'other')]
   disk.refuses = (name, given) => name === 'save' && JSON.stringify(given).includes(':ann')
   for (let turn = 0; turn < 6; turn++) {
-    for (const { player } of [ann, bob]) hero.change(player, (data) => data.gold++)
+    for (const { room, player } of [ann, bob]) room.call(() => hero.change(player, (data) => data.gold++))
     await lab.run(2_000)
   }
   expect(health()).toEqual(['database-away'])

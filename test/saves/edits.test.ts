@@ -91,9 +91,9 @@ describe('a change of a character', () => {
   })
 
   it('reaches an online player, who keeps her seat, her knight and what was not saved yet', async () => {
-    const { join, change, saved, done, edits } = operatorLab()
+    const { room, join, change, saved, done, edits } = operatorLab()
     const ann = await join('ann')
-    const { id } = Object.assign(ann.knight(), { gold: 15, isNoble: true })
+    const { id } = room().call(() => Object.assign(ann.knight(), { gold: 15, isNoble: true }))
     const changes = [...GIFT, { path: 'title', to: 'Sir' }]
     expect(await change(changes, { force: true })).toEqual({
       differences: [
@@ -113,7 +113,7 @@ describe('a change of a character', () => {
     const { join, change, done, edits, room } = operatorLab()
     const ann = await join('ann')
     await change([{ path: 'gold', add: 50 }])
-    ann.knight().gold -= 28
+    room().call(() => (ann.knight().gold -= 28))
     await done(room().save())
     await change([{ path: 'gold', add: 5 }])
     expect((await done(edits.history('ann'))).saves.flatMap(({ edit }) => edit ?? [])).toEqual([
@@ -159,9 +159,9 @@ describe('a change of a character', () => {
   })
 
   it('undoes nothing that the player has gained since the operator looked', async () => {
-    const { join, change, record } = operatorLab()
+    const { room, join, change, record } = operatorLab()
     const ann = await join('ann')
-    ann.knight().gold = 15
+    room().call(() => (ann.knight().gold = 15))
     const changes = [
       { path: 'bag', add: SWORD },
       { path: 'gold', from: 10, to: 110 },
@@ -333,11 +333,11 @@ describe('going back to an earlier save', () => {
   it('brings a lost sword back, once, and can be reversed', async () => {
     const { join, edits, done, saved, room } = operatorLab(declared, withAnn({ ...NEW, bag: [SWORD] }))
     const ann = await join('ann')
-    Object.assign(ann.knight(), { bag: [] })
+    room().call(() => Object.assign(ann.knight(), { bag: [] }))
     await done(room().save())
     const { saves } = await done(edits.history('ann'))
     expect(saves).toMatchObject([{ serial: 1, cause: 'save', differences: [{ path: ['bag'], remove: SWORD }] }])
-    ann.knight().gold = 50
+    room().call(() => (ann.knight().gold = 50))
     await done(edits.goBack('ann', 1, { id: 'a' }))
     expect(saved()).toEqual({ ...NEW, bag: [SWORD] })
     await done(edits.goBack('ann', 2))

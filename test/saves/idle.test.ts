@@ -55,8 +55,8 @@ it('sends nothing before the first player and after the last, although the room 
   }
   expect(await requestsIn(20_000)).toBe(0)
   for (const gold of [11, 12]) {
-    const { page, player } = await join('ann')
-    hero.change(player, (data) => data.gold++)
+    const { page, room, player } = await join('ann')
+    room.call(() => hero.change(player, (data) => data.gold++))
     expect(await requestsIn(1_000)).toBeGreaterThan(0)
     void page.leave()
     expect([await requestsIn(20_000), lab.host.rooms.size, saved('ann')]).toMatchObject([0, 1, { gold }])

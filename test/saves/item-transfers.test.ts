@@ -240,7 +240,7 @@ it.each<[string, string, Looting]>([
   })
   expect(errors).toContain(cause)
   expect([[...room().world.knight], character.of(player)]).toEqual([[old], RICH])
-  room.call(() => (old.gold = 5))
+  room().call(() => (old.gold = 5))
   expect(character.of(player).gold).toBe(5)
 })
 
@@ -261,9 +261,9 @@ it.each<[string, Looting]>([
 })
 
 it('a disowned entity has values of its own once the call has ended', async () => {
-  const { old, player, errors } = await looted((_, knight) => (knight.owner = 0))
+  const { room, old, player, errors } = await looted((_, knight) => (knight.owner = 0))
   expect([errors, old.gold, old.bag.length]).toEqual(['', 0, 0])
-  room.call(() => (old.gold = 5))
+  room().call(() => (old.gold = 5))
   expect(character.of(player)).toEqual(RICH)
 })
 
@@ -271,10 +271,8 @@ it.each(['despawned', 'left', 'kept'])('nothing can be taken from an entity much
   const { lab, room, join } = knightsLab({ ...declared, keepEntities: how === 'kept' }, withAnn(RICH))
   const [{ knight, player, page }] = [await join('ann'), await join('bob')]
   const old = knight()
-  room().call(() => {
-    if (how === 'despawned') room().despawn(old)
-    else void page.leave()
-  })
+  if (how === 'despawned') room().call(() => room().despawn(old))
+  else void page.leave()
   await lab.run(5_000)
   expect(() => room().call(() => (old.gold -= 400))).toThrow(how === 'kept' ? 'OUT_OF_RANGE' : 'Take the loot before')
   expect(character.of(player)).toEqual(RICH)

@@ -12,9 +12,10 @@ it('of players who reach a score between two saves, the first stands first', asy
   const match = testMatch(game, defineRules(game, { character }))
   for (const auth of ['ann', 'max', 'zoe']) await match.join({ auth })
   const players = [...match.room.players.values()].reverse()
-  for (const player of players) character.change(player, (data) => Object.assign(data, { best: 100 }))
+  for (const player of players)
+    match.room.call(() => character.change(player, (data) => Object.assign(data, { best: 100 })))
   for (const player of players.reverse())
-    character.change(player, (data) => Object.assign(data, { name: `seat ${player.seat}` }))
+    match.room.call(() => character.change(player, (data) => Object.assign(data, { name: `seat ${player.seat}` })))
   await match.run(2_100)
   expect((await match.room.board('best')).top.map(({ rank, name }) => `${rank} ${name}`)).toEqual([
     '1 seat 3',

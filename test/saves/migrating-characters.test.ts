@@ -37,8 +37,10 @@ it.each(['move', 'kill', 'restart'] as const)(
   { tags: ['long'] },
   async (way) => {
     const { yard, knight, saved } = await release(declared, { ...declared, character: tenth })
-    knight().gold = 2_000
-    knight().bag.pop()
+    yard.room.call(() => {
+      knight().gold = 2_000
+      knight().bag.pop()
+    })
     yard.rig.run(200)
     yard[way]()
     expect(knight().gold).toBe(200)
@@ -55,7 +57,7 @@ it('in an upgrade, the migration alone converts a saved field, even if the old v
   }
   const rules = { ...declared, character: tenth, upgrade: { entities: { knight } } }
   const match = await release(declared, rules, knights({ gold: int(0, 500) }, 'two'))
-  match.knight().gold = 2_000
+  match.yard.room.call(() => (match.knight().gold = 2_000))
   match.yard.move()
   expect(toPlain(match.knight())).toMatchObject({ ...RICH, gold: 200, hp: 50 })
   expect(match.saved()).toEqual({ ...RICH, gold: 200 })
@@ -70,9 +72,9 @@ it('a field that is no longer saved keeps its last value, and a newly saved one 
     savedFields,
     character: defineCharacter({ initial: { ...NEW, hp: 9 } }),
   })
-  Object.assign(knight(), { gold: 2_000, hp: 50 })
+  yard.room.call(() => Object.assign(knight(), { gold: 2_000, hp: 50 }))
   yard.move()
-  knight().gold = 1
+  yard.room.call(() => (knight().gold = 1))
   expect(saved()).toEqual({ ...RICH, gold: 2_000, hp: 9 })
 })
 
@@ -101,7 +103,7 @@ it('a match stays, and loses nothing, if a copy in an unsaved field does not fit
     byHand(),
     knights(NARROWED['a smaller range'], 'two'),
   )
-  knight().gold += 30
+  yard.room.call(() => (knight().gold += 30))
   yard.move()
   expect([hasMoved(), saved()]).toEqual([false, { ...RICH, gold: 1_030 }])
   expect(yard.log).toContain('which int(0, 999) cannot hold')
@@ -112,7 +114,7 @@ it('an upgrade function converts a copy in an unsaved field', async () => {
     next.gold = Number(old.gold) / 10
   }
   const match = await release(byHand(), { ...byHand(tenth), upgrade: { entities: { knight } } }, knights({}, 'two'))
-  yard.room.call(() => (match.knight().gold += 30))
+  match.yard.room.call(() => (match.knight().gold += 30))
   match.yard.move()
   expect([match.hasMoved(), match.saved()]).toEqual([true, { ...RICH, gold: 103 }])
 })
@@ -129,7 +131,7 @@ it.each(['move', 'kill', 'restart'] as const)(
     const onJoin: KnightRules['onJoin'] = (room, player) =>
       room.spawn('knight', { owner: player.seat, hp: character.of(player).gold / 20 })
     const { yard, knight, saved } = await release({ character, onJoin }, { character: tenth })
-    room.call(() => knight().hp++)
+    yard.room.call(() => knight().hp++)
     yard.rig.run(200)
     yard[way]()
     expect([knight().hp, saved()]).toEqual([51, { ...RICH, gold: 100 }])

@@ -13,8 +13,10 @@ it('tickets and the lobby wake a room, and deleteWorld lets it begin anew', asyn
     await entering
     const room = server.rooms.get('main')
     const coins = room && coinsIn(room).length
-    room?.spawn('coin')
-    room?.close()
+    room?.call(() => {
+      room.spawn('coin')
+      room.close()
+    })
     await vi.waitFor(() => expect(server.rooms.size).toBe(0), { interval: 5, timeout: 5_000 })
     return coins
   }

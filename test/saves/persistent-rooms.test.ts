@@ -82,7 +82,8 @@ it('a world lasts without characters, and other rooms do not', async () => {
   const first = start({}, { rules })
   for (const room of ['main', 'other']) {
     await first.join({ room })
-    room().call(() => first.lab.host.rooms.get(room)?.spawn('coin', { worth: 2 }))
+    const joined = first.lab.host.rooms.get(room)
+    joined?.call(() => joined.spawn('coin', { worth: 2 }))
   }
   const { lab, join } = await first.restart({}, { rules })
   for (const room of ['main', 'other']) await join({ room })
@@ -232,7 +233,9 @@ it.each<[string, (saved: Content) => Partial<Content>]>([
 
 it('megabytes of effects go into the outbox with a save, and not into the world', { tags: ['long'] }, async () => {
   const { lab, room, watch } = await withCoin({ effects: { note: () => new Promise(() => {}) } })
-  for (let n = 0; n < 80; n++) room().effect('note', Array(20).fill('x'.repeat(3_000)))
+  room().call(() => {
+    for (let n = 0; n < 80; n++) room().effect('note', Array(20).fill('x'.repeat(3_000)))
+  })
   const saved = room().save()
   await lab.run(300)
   await saved
@@ -291,7 +294,7 @@ it('players wait for an async onRestore, and a lasting function that throws harm
     lasting: (id) => id === 'main' || JSON.parse('{'),
     async onRestore(room) {
       await Promise.resolve()
-      room.setAttributes({ mayor: 'bob' })
+      return () => room.setAttributes({ mayor: 'bob' })
     },
   })
   expect((await join({ create: false })).attributes).toEqual({ mayor: 'bob' })

@@ -7,7 +7,7 @@ import { knights, MENDABLE, NARROWED, NEW, RICH, stack, stored, storedRow } from
 import { character, declared, type KnightRoom, knightsLab, withAnn } from './knights-lab.ts'
 
 it('fields of all kinds are saved, and come back after a crash', async () => {
-  const { lab, join, database } = knightsLab()
+  const { lab, room, join, database } = knightsLab()
   const { knight, player } = await join('ann')
   expect(toPlain(knight())).toMatchObject(NEW)
   room().call(() => Object.assign(knight(), RICH))
@@ -46,7 +46,7 @@ it('of, change, boards and room.save agree with the fields at once, also in a re
 })
 
 it('a change that a field cannot hold, or that sets a field twice, changes nothing', async () => {
-  const { join } = knightsLab()
+  const { room, join } = knightsLab()
   const [ann, bob] = [await join('ann'), await join('bob')]
   const pay = () =>
     room().call(() =>
@@ -122,7 +122,7 @@ it.each(['leaves', 'is stopped', 'crashes'])('a kept entity has no copy after it
   const rules = { ...declared, lasting: true, keepEntities: true }
   const before = knightsLab(rules, withAnn(RICH))
   const ann = await before.join('ann')
-  room().call(() => (ann.knight().hp = 42))
+  before.room().call(() => (ann.knight().hp = 42))
   void before.room().save()
   await before.lab.run(200)
   expect(ann.knight().gold).toBe(1_000)

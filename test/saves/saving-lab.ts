@@ -1,6 +1,7 @@
 /** A server in virtual time whose game saves, with a database that can be slow or away. */
 import { type Character, defineCharacter, defineGame, defineRules, type Player } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
+import { expect } from 'vitest'
 import type { LogLine } from '../../server/src/log/log-line.ts'
 import type { MemoryStore } from '../../server/src/store/memory-store.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
@@ -49,7 +50,12 @@ export function savingLab(
       const page = await lab.join({ auth, room, path: { rttMs: 20 }, displayHz: 0 })
       const closed: string[] = []
       page.onClose(({ code }) => closed.push(code))
-      return { page, closed, player: players.get(auth) as Player }
+      return {
+        page,
+        closed,
+        player: players.get(auth) as Player,
+        room: lab.host.rooms.get(room) ?? expect.unreachable(),
+      }
     },
     saved(account: string): unknown {
       let data: string | undefined

@@ -94,8 +94,10 @@ function town(signs: number, trees = 0) {
     },
     /** Moves one gold from the player to a sign. */
     pay(at: number) {
-      for (const player of room().players.values()) purse.change(player, (data) => void data.gold--)
-      ;([...room().world.sign][at] ?? expect.unreachable()).gold++
+      room().call(() => {
+        for (const player of room().players.values()) purse.change(player, (data) => void data.gold--)
+        ;([...room().world.sign][at] ?? expect.unreachable()).gold++
+      })
     },
     async stop() {
       lab.host.close()
@@ -118,11 +120,13 @@ it('each save of a large world costs its change, and a crash brings back the las
   const before = link.letters
   for (let round = 0; round < 10; round++) {
     const [signs, trees] = [[...room().world.sign], [...room().world.tree]]
-    signs[random.int(0, 99)]?.pixels.set(random.int(0, 999), round)
-    // All later rows move up.
-    room().despawn(trees[random.int(0, 15_999)] ?? expect.unreachable())
-    room().spawn('tree', tree())
-    if (round === 5) room().spawn('sign', { pixels: pixels() })
+    room().call(() => {
+      signs[random.int(0, 99)]?.pixels.set(random.int(0, 999), round)
+      // All later rows move up.
+      room().despawn(trees[random.int(0, 15_999)] ?? expect.unreachable())
+      room().spawn('tree', tree())
+      if (round === 5) room().spawn('sign', { pixels: pixels() })
+    })
     await save()
     expect(saved()).toBe(live())
   }
@@ -138,7 +142,9 @@ it('a small world, and one that sleeps, are stored whole, without pieces', async
   await join()
   await save()
   expect([row().version, pieceLetters()]).toEqual([2, 0])
-  for (let n = 0; n < 90; n++) room().spawn('sign', { pixels: pixels() })
+  room().call(() => {
+    for (let n = 0; n < 90; n++) room().spawn('sign', { pixels: pixels() })
+  })
   await save()
   expect(row().version).toBe(3)
   const state = live()
@@ -152,10 +158,14 @@ it('a world that shrinks into its row and grows again begins a new chain', async
   const { join, room, pixels, save, live, saved, row, events } = town(60)
   await join()
   await save()
-  for (const sign of [...room().world.sign].slice(20)) room().despawn(sign)
+  room().call(() => {
+    for (const sign of [...room().world.sign].slice(20)) room().despawn(sign)
+  })
   await save()
   expect(row().version).toBe(2)
-  for (let n = 0; n < 40; n++) room().spawn('sign', { pixels: pixels() })
+  room().call(() => {
+    for (let n = 0; n < 40; n++) room().spawn('sign', { pixels: pixels() })
+  })
   await save()
   expect([row().version, saved(), events]).toEqual([3, live(), []])
 })
@@ -166,8 +176,10 @@ it('the pieces of a world that keeps changing take at most about three times its
   await save()
   const whole = pieceLetters()
   for (let round = 0; round < 12; round++) {
-    for (const sign of [...room().world.sign].slice(0, 20)) room().despawn(sign)
-    for (let n = 0; n < 20; n++) room().spawn('sign', { pixels: pixels() })
+    room().call(() => {
+      for (const sign of [...room().world.sign].slice(0, 20)) room().despawn(sign)
+      for (let n = 0; n < 20; n++) room().spawn('sign', { pixels: pixels() })
+    })
     await save()
     expect(pieceLetters()).toBeLessThan(3.5 * whole)
   }

@@ -49,7 +49,7 @@ export class DeployScenario {
     for (const { room, model } of awake) {
       this.#count(model.hasUnfit(design) ? 'world: a part waits' : 'world: whole')
       model.check(room, design)
-      if (hasGifts) model.give(room, design)
+      if (hasGifts) room.call(() => model.give(room, design))
     }
     for (const id of worlds) if (id !== 'town') site.close(id)
     for (const account of STAYING) {
@@ -145,13 +145,13 @@ export class DeployScenario {
     const seat = from.seatOf('cy')
     if (seat === undefined) return
     // The shards of this rig reserve no seats for each other, so the page chooses its destination.
-    expect(seat.room.travel(seat.player, { room: 'road' })).toBe(true)
+    expect(seat.room.call(() => seat.room.travel(seat.player, { room: 'road' }))).toBe(true)
     this.#isCyOnTheWay = true
   }
 
   #leave(site: Site, account: string): void {
     const seat = site.seatOf(account)
-    seat?.room.kick(seat.player, 'Good night.')
+    seat?.room.call(() => seat.room.kick(seat.player, 'Good night.'))
     this.#fleet.rig.run(300)
     this.#checkStored(account)
   }
@@ -164,9 +164,11 @@ export class DeployScenario {
       if (seat === undefined) continue
       const gifts = giftsFor(design, data, this.#gifts)
       const hero = heroOf(seat.room, seat.player) ?? {}
-      for (const [name, value] of Object.entries(gifts))
-        if (name in hero) hero[name] = value
-        else character.change(seat.player, (own) => Object.assign(own, { [name]: value }))
+      seat.room.call(() => {
+        for (const [name, value] of Object.entries(gifts))
+          if (name in hero) hero[name] = value
+          else character.change(seat.player, (own) => Object.assign(own, { [name]: value }))
+      })
       this.#saves.set(account, { version, data: { ...data, ...gifts } })
     }
   }

@@ -46,7 +46,8 @@ export class Site {
   }
 
   close(id: string): void {
-    this.room(id)?.close()
+    const room = this.room(id)
+    room?.call(() => room.close())
     this.#awaitEnd(id)
   }
 

@@ -34,7 +34,8 @@ async function play(database: string): Promise<void> {
   await accounts.change('bob', [{ path: 'gold', add: 20 }], { id: 'ticket-2' })
   await accounts.deliver('bob', 'gold', 500, { id: 'order-2' })
   // The office closes without players, and its effect moves into the outbox.
-  server.rooms.get('office')?.close()
+  const office = server.rooms.get('office')
+  office?.call(() => office.close())
   await wait(3_000)
 }
 
