@@ -45,12 +45,13 @@ room = new ServerRoom(game, PLAYERS, 2, 1, { rests: false, ...saving }, { saves,
 for (const run of timers.splice(0)) run()
 await new Promise(setImmediate)
 room.run(600)
-for (let owner = 1; owner <= PLAYERS; owner++) room.host.rooms.get('room-0')?.spawn('hero', { owner })
+const served = room.host.rooms.get('room-0')
+for (let owner = 1; owner <= PLAYERS; owner++) served?.call(() => served.spawn('hero', { owner }))
 // The first full collection makes V8 drop optimized code, so it comes before the warm-up.
 globalThis.gc?.()
 room.run(15_000)
 
 const stretches: number[] = []
 for (let round = 0; round < ROUNDS; round++) stretches.push(bytesOfStretch(room)?.ticks ?? 0)
-const players = room.host.rooms.get('room-0')?.players.size
+const players = served?.players.size
 process.stdout.write(`${JSON.stringify({ bytesPerTick: median(stretches) / STRETCH_TICKS, players })}\n`)

@@ -216,7 +216,7 @@ it.each(Object.keys(WAYS))('children stay on their parents after: %s', { tags: [
   const first = trainGame()
   const resumeRig = new ResumeRig(way === 'upgrade' ? trainGame('two') : first, {}, { game: first, rules: {} })
   await resumeRig.join('ann')
-  resumeRig.room.spawn('car', { x: 2, on: resumeRig.room.spawn('car', { vx: 5 }).id })
+  resumeRig.room.call(() => resumeRig.room.spawn('car', { x: 2, on: resumeRig.room.spawn('car', { vx: 5 }).id }))
   resumeRig.rig.run(500)
   await WAYS[way].go(resumeRig)
   if (way === 'waking') await resumeRig.join('bob')

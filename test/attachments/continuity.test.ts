@@ -24,11 +24,11 @@ async function expectNoJump(mode, acts, rttMs: number): Promise<void> {
   const hero = room.world.hero.ownedBy(1)
   for (const { act, side, ms } of acts) {
     if (act === 'walk') move.x = side
-    else if (act === 'wind') hero.wind = 90 * side
+    else if (act === 'wind') room.call(() => (hero.wind = 90 * side))
     else hopper.press(act)
     await lab.run(ms)
   }
-  hero.wind = move.x = 0
+  room.call(() => (hero.wind = move.x = 0))
   await lab.run(2_200)
   const lag = Math.max(...screens.rival.map((frame) => frame.lag))
   for (const [name, frames] of Object.entries(screens)) {
@@ -198,7 +198,7 @@ it.each([
     const { lab, room, hopper, screens } = await playLifts(liftsGame(mode), 100)
     hopper.press('jump')
     await lab.run(300)
-    change(room)
+    room.call(() => change(room))
     await lab.run(1_000)
     for (const name of ['hopper', 'rival'])
       expect(Math.max(...stepsOf(screens[name].map(({ x }) => x)).map(Math.abs)), `${mode} ${name}`).toBeLessThan(12)
@@ -209,7 +209,7 @@ it('a kill cam reuses the memory of one that has ended', LONG, async () => {
   const start = vi.spyOn(KillCamSmoothing.prototype, 'start')
   const { lab, room } = await playLifts(liftsGame('lifts'), 100)
   for (const seat of [1, 2, 1]) {
-    room.players.get(3).watch(room.players.get(seat), { msAgo: 200 })
+    room.call(() => room.players.get(3).watch(room.players.get(seat), { msAgo: 200 }))
     await lab.run(400)
   }
   expect([start.mock.calls.length, new Set(start.mock.contexts).size]).toEqual([5, 2])

@@ -67,8 +67,9 @@ export async function playCourse(mode: string, { spin = 0, climb = 0, from = RAD
   const move = { x: 0, y: 0 }
   const join = (options = {}) => lab.join({ path: { rttMs }, displayHz: 60, ...options })
   const clients = { runner: await join({ sample: () => ({ move }) }), rival: await join(), killCam: await join() }
-  const [{ players, world }] = rooms
-  players.get(3).watch(players.get(2))
+  const [room] = rooms
+  const { players, world } = room
+  room.call(() => players.get(3).watch(players.get(2)))
   await lab.run(1_000)
   const screens = { runner: [], rival: [], killCam: [] }
   for (const name in clients)

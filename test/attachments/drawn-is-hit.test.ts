@@ -63,7 +63,8 @@ async function play(range: Range) {
     await lab.run(71)
   }
   await lab.run(300)
-  room.call(() => lab.host.rooms.get('main').close())
+  const room = lab.host.rooms.get('main')
+  room.call(() => room.close())
   await lab.run(100)
   isPlaying = false
   return { game, shots, truth, recording: Buffer.concat(parts) }

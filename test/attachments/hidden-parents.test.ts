@@ -43,13 +43,13 @@ describe('a teammate that is visible only for its teamOnly field', () => {
     { tags: ['long'] },
     async (isSecret) => {
       const { room, mate, seen } = await scouts()
-      mate.isSecret = isSecret
-      const bag = room.spawn('thing', { x: 300, parent: mate.id })
-      const tag = room.spawn('thing', { x: 300, parent: bag.id })
-      const bug = room.spawn('thing', { x: 300, parent: mate.id, isSecret: true })
-      const wire = room.spawn('thing', { x: 300, parent: bug.id })
+      room.call(() => (mate.isSecret = isSecret))
+      const bag = room.call(() => room.spawn('thing', { x: 300, parent: mate.id }))
+      const tag = room.call(() => room.spawn('thing', { x: 300, parent: bag.id }))
+      const bug = room.call(() => room.spawn('thing', { x: 300, parent: mate.id, isSecret: true }))
+      const wire = room.call(() => room.spawn('thing', { x: 300, parent: bug.id }))
       expect(await seen(mate, bag, tag, bug, wire)).toEqual([true, true, true, false, false])
-      room.players.get(2).team = 2
+      room.call(() => (room.players.get(2).team = 2))
       expect(await seen(mate, bag, tag)).toEqual([false, false, false])
     },
   )

@@ -343,7 +343,8 @@ describe('a platformRef', () => {
     const { game, rules } = harbour({ fields: { on: platformRef(), x: fixed(-100, 100, 1 / 1024, { slide }) } })
     const lab = new Lab({ game, rules, seed: 1 })
     const ann = await lab.join({ path: { rttMs: 200 } })
-    const monster = lab.host.rooms.get('main').world.monster.at(0)
+    const room = lab.host.rooms.get('main')
+    const monster = room.world.monster.at(0)
     room.call(() =>
       Object.assign(monster, { on: 0, y: 7, grounded: false, x: platformAt(ferry, monster.tick / 60 + 0.45).x }),
     )

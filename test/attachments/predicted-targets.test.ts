@@ -72,12 +72,14 @@ it('without the time of its frame, a shot is off by at most one tick', LONG, asy
 
 it('in a full table, a dead entity of the past makes room for a predicted one', LONG, async () => {
   const { lab, ann, judged, frames, room } = await start({ owner: 0, options: { snapshotRate: 5 } })
-  room.spawn('grenade')
-  room.spawn('grenade')
+  room.call(() => {
+    room.spawn('grenade')
+    room.spawn('grenade')
+  })
   await lab.run(600)
   while (room.tick % 12 !== 10) await lab.run(5)
-  room.despawn(room.world.grenade.at(0))
-  const { id } = room.spawn('grenade', { owner: 1 })
+  room.call(() => room.despawn(room.world.grenade.at(0)))
+  const { id } = room.call(() => room.spawn('grenade', { owner: 1 }))
   await lab.run(130)
   const drawn = Object.keys(frames.at(-1).xs)
   ann.press('fire')
@@ -92,7 +94,7 @@ it.each([{}, { interest: { visible: () => true, hitsHidden: true } }])(
   async (rules) => {
     const { lab, ann, frames, room } = await start({ owner: 0, rules, options: { predict: () => true } })
     const bob = await lab.join({ path: { rttMs: 40 } })
-    room.players.get(2).watch(room.players.get(1))
+    room.call(() => room.players.get(2).watch(room.players.get(1)))
     await lab.run(1_000)
     const { xs, tick } = frames.at(-1)
     const shown = []

@@ -128,7 +128,7 @@ it('a kill cam shows a rider as its subject drew it', { tags: ['long'] }, async 
   watcher.onFrame(({ monster }, { tick }) => {
     off = (monster.at(0)?.x ?? 0) - platformAt(ferry, tick / 60).x
   })
-  room().players.get(2).watch(room().players.get(1))
+  room().call(() => room().players.get(2).watch(room().players.get(1)))
   await lab.run(1_500)
   expect(Math.abs(off)).toBeLessThan(0.1)
 })

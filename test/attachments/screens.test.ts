@@ -153,7 +153,7 @@ describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
 it('a passenger that leaves a moving van slides to its own time', { tags: ['long'] }, async () => {
   const kitchen = new Kitchen()
   const { room, frames } = await kitchen.join(200)
-  kitchen.room.world.van.at(0).cruise = 10
+  kitchen.room.call(() => (kitchen.room.world.van.at(0).cruise = 10))
   room.press('ride')
   await kitchen.lab.run(1_500)
   frames.splice(0, frames.length - 1)
@@ -195,7 +195,7 @@ it('a room with a parked passenger goes idle, and wakes when the rules move the 
   for (const name of ['grab', 'ride']) room.press(name)
   await kitchen.lab.run(5_000)
   expect(kitchen.room.stats.isResting).toBe(true)
-  kitchen.room.world.van.at(0).x = 8
+  kitchen.room.call(() => (kitchen.room.world.van.at(0).x = 8))
   await kitchen.lab.run(800)
   expect(frames.at(-1)?.pot[0].x).toBe(8.5)
 })
@@ -235,7 +235,7 @@ it('a kill cam shows a passenger in the van that the watched player drives', { t
   ann.room.press('drive')
   bob.room.press('ride')
   ann.move.x = 1
-  kitchen.room.players.get(3).watch(kitchen.room.players.get(1))
+  kitchen.room.call(() => kitchen.room.players.get(3).watch(kitchen.room.players.get(1)))
   await kitchen.lab.run(1_000)
   cat.frames.length = 0
   await kitchen.lab.run(500)

@@ -132,6 +132,7 @@ it("a rider's quaternion turns smoothly as it boards, is corrected and leaves", 
   const lab = new Lab({ game, rules: { onJoin }, seed: 1 })
   const client = await lab.join({ path: { rttMs: 100 }, displayHz: 60 })
   await lab.run(1_000)
+  const room = lab.host.rooms.get('main')
   const [real] = riders
   const drawn = []
   client.onFrame(({ rider }) => void drawn.push({ ...rider.at(0) }))

@@ -116,7 +116,8 @@ it('clients of a proxying shard play, reconnect and are kicked as usual, and kee
     players: 1,
   })
   const ended = new Promise<string>((resolve) => room.onClose(({ code }) => resolve(code)))
-  for (const player of players()) owner.rooms.get(id)?.kick(player, 'Out.')
+  const served = owner.rooms.get(id)
+  for (const player of players()) served?.call(() => served.kick(player, 'Out.'))
   expect(await ended).toBe('KICKED')
   const other = await join(duel, url, { room: id, sample, auth: 'Bo' })
   await plays(other)

@@ -13,7 +13,7 @@ async function shopping(more: (sleep: (ms: number) => Promise<void>) => Rules<Sh
     async buy(room, player, { price }) {
       calls.buy++
       await sleep(price)
-      return buy(room, player, { price: 1 })
+      return () => buy(room, player, { price: 1 })
     },
     ring: () => void calls.ring++,
   })
@@ -104,7 +104,9 @@ it('a move waits for an async timer, but not for an onTick that never leaves a g
     timers: {
       async tax({ world }) {
         await sleep(2_000)
-        for (const buyer of world.buyer) buyer.coins -= 100
+        return () => {
+          for (const buyer of world.buyer) buyer.coins -= 100
+        }
       },
     },
   }))

@@ -134,7 +134,8 @@ it('it sees the end of a match that has ended on the next shard meanwhile', LONG
   const { cluster, player, room, seen } = await watching()
   await cluster.move()
   await cluster.run(500)
-  cluster.owner.server.host.rooms.get('main')?.close()
+  const served = cluster.owner.server.host.rooms.get('main')
+  served?.call(() => served.close())
   await cluster.run(DELAY_MS + 1_000)
   expect([room.open, seen.messages.at(-1), seen.picture]).toEqual([
     false,

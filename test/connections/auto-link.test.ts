@@ -181,7 +181,7 @@ describe('the switch to WebRTC delivers each message once', () => {
     const data = new Uint8Array(size)
     for (const timeMs of timesMs)
       scheduler.at(timeMs, () => {
-        for (let n = 0; n < count; n++) room.call(() => served?.broadcast('chunk', { n: sent++, data }))
+        for (let n = 0; n < count; n++) served?.call(() => served.broadcast('chunk', { n: sent++, data }))
       })
     await lab.run(3_000)
     expect(got).toEqual(Array.from({ length: timesMs.length * count }, (_, n) => n))

@@ -154,7 +154,7 @@ it('a page that is opened again gets its seat back, and one that may return afte
   await second.close()
   const third = await openTab()
   expect(room?.players.get(1)).toBe(player)
-  if (player !== undefined) room?.kick(player, 'Wake up.', { mayReturn: true })
+  if (player !== undefined) room?.call(() => room.kick(player, 'Wake up.', { mayReturn: true }))
   await third.getByRole('button', { name: 'Play again' }).click()
   await plays(third, 'main 1')
 })

@@ -93,7 +93,9 @@ describe('a paused room', () => {
     expect(ann.notices.map(({ kind }) => kind)).toEqual(['paused', 'resumed'])
     expect(ann.x - before[1]).toBeCloseTo(20, -1)
     expect(fan.x - before[1]).toBeGreaterThan(10)
-    purse.change(room().forRules.players.get(1), (data) => void Object.assign(data, { gold: 1 }))
+    room().forRules.call(() =>
+      purse.change(room().forRules.players.get(1), (data) => void Object.assign(data, { gold: 1 })),
+    )
     await Promise.all([room().forRules.save(), lab.run(500)])
   })
 
@@ -346,8 +348,10 @@ it.each(['runs', 'is paused'])(
     const { client, player } = await resumeRig.join('ann')
     const { owner, room } = resumeRig
     if (how === 'is paused') runOn(owner.server.host, 'room.pause')
-    room.spawn('box', { size: 7 })
-    yardPurse.change(player, (data) => void Object.assign(data, { gold: 5 }))
+    room.call(() => {
+      room.spawn('box', { size: 7 })
+      yardPurse.change(player, (data) => void Object.assign(data, { gold: 5 }))
+    })
     runOn(owner.server.host, 'room.close', { reason: 'Maintenance.' })
     expect(() => runOn(owner.server.host, 'room.close')).toThrow('closing already')
     resumeRig.rig.run(1_000)

@@ -104,7 +104,7 @@ describe('the report of a room', () => {
 
   it('wakes no resting room, and says what keeps another awake', async () => {
     const { lab, work, room: rules } = await tableWith({ timers: { ring() {} } })
-    room.call(() => rules.schedule('ring', 60_000, { times: 2 }))
+    rules.call(() => rules.schedule('ring', 60_000, { times: 2 }))
     await work(4_100)
     const room = lab.host.runner.rooms.get('main')
     for (let n = 0; n < 8; n++) {
@@ -130,19 +130,19 @@ describe('the report of a room', () => {
     ann.send('say', { number: 7 })
     void ann.request('ask')
     await lab.run(200)
-    room.call(() => rules.broadcast('news'))
+    rules.call(() => rules.broadcast('news'))
     expect(reportOf(room).messages.map(({ way, who, name, text }) => `${way} ${who} ${name} ${text}`)).toEqual([
       'to all news ',
       expect.stringMatching(/^to 1 ask \(answer\) \{tick: \d+\}$/),
       'from 1 ask {}',
       'from 1 say {number: 7}',
     ])
-    room.call(() => {
+    rules.call(() => {
       for (let n = 0; n < 100; n++) rules.broadcast('news')
     })
     expect(reportOf(room).messages).toHaveLength(30)
     await lab.run(6_000)
-    room.call(() => rules.broadcast('news'))
+    rules.call(() => rules.broadcast('news'))
     expect([room.parts.hooks.tap, room.parts.replication.tap]).toEqual([undefined, undefined])
   })
 

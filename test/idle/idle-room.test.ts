@@ -140,7 +140,7 @@ describe('code outside of a tick wakes the room', () => {
     const pawn = room.world.pawn.at(0)
     await work(3_500)
     expect(room.stats.isResting).toBe(true)
-    change(pawn, room)
+    room.call(() => change(pawn, room))
     expect(await timeUntil(() => hasArrived([...ann.debug.server.pawn][0], ann))).toBeLessThan(180)
   })
 
@@ -260,23 +260,28 @@ describe('a resting player', () => {
   })
 
   const ANSWERS = [
-    ['an answer', () => ({ tick: 1 })],
-    ['a later answer', async () => ({ tick: 1 })],
-    // A refusal in the same stretch would undo the message and the attribute.
+    ['an answer', (write) => write()],
+    ['a later answer', async (write) => write],
+    // A refusal undoes its own call, so the message and the attribute come from another one.
     [
       'a later refusal',
-      () => Promise.resolve().then(() => Promise.reject(new NetError('REQUEST_REFUSED', 'Not now.'))),
+      async (write, room) => {
+        await Promise.resolve()
+        room.call(write)
+        throw new NetError('REQUEST_REFUSED', 'Not now.')
+      },
     ],
   ] as const
   it.each(ANSWERS)(
     'gets %s, a message and an attribute at any moment around the start of a rest',
     { tags: ['long'] },
     async (_, answer) => {
-      const ask = (room) => {
+      const write = (room) => {
         room.setAttributes({ said: room.attributes.said + 1 })
         room.broadcast('news', {})
-        return answer()
+        return { tick: 1 }
       }
+      const ask = (room) => answer(() => write(room), room)
       const { ann, work, timeUntil } = await tableWith({ messages: { say() {}, ask } })
       const got = { answers: 0, news: 0 }
       ann.onMessage('news', () => got.news++)

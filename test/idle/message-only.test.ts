@@ -115,7 +115,7 @@ describe('in a game without entities and inputs', () => {
     for (const seed of [1, 2, 3, 4]) {
       const path = { rttMs: 300, jitterMs: 80, loss: 0.15, ordered: false }
       const { lab, ann, cost, room } = await table({ seed, path })
-      room.unschedule('timeUp')
+      room.call(() => room.unschedule('timeUp'))
       const heard = []
       ann.onMessage('played', ({ card }) => heard.push(card))
       for (const card of [1, 2, 3]) {

@@ -83,7 +83,7 @@ async function play(secret: (match) => unknown, options = {}) {
 
 describe('what a player gets, and when, does not depend on', () => {
   const SECRETS = {
-    'an ownerOnly field': ({ role }) => room.call(() => Object.assign(role, { victim: 2 })),
+    'an ownerOnly field': ({ role }) => Object.assign(role, { victim: 2 }),
     'an ownerOnly list': ({ role }) => role.notes.push(2),
     'a teamOnly field': ({ role }) => Object.assign(role, { pack: 2 }),
     'a serverOnly field that makes a step read the tick': ({ role }) => Object.assign(role, { fuse: 999 }),
@@ -101,13 +101,13 @@ describe('what a player gets, and when, does not depend on', () => {
   for (const [n, [name, secret]] of Object.entries(SECRETS).entries())
     it(name, { tags: n === 0 ? [] : ['long'] }, async () => {
       usual ??= play(() => {})
-      expect((await play(secret)).got).toEqual((await usual).got)
+      expect((await play((scene) => scene.room.call(() => secret(scene)))).got).toEqual((await usual).got)
     })
 
   it('a secret, by way of the prior that the server learns later', { tags: ['long'] }, async () => {
     const gotWith = async (victim: number) => {
-      const { got } = await play(async ({ lab, role, held }) => {
-        role.victim = victim
+      const { got } = await play(async ({ lab, room, role, held }) => {
+        room.call(() => (role.victim = victim))
         await lab.run(1_000)
         held.wolf.walks = true
         await lab.run(12_000)
@@ -168,10 +168,10 @@ it('a message that arrives just before a late timer has the same tick, whether o
 
 it('a spectator gets the same with and without a secret', { tags: ['long'] }, async () => {
   const gotWith = async (victim: number) => {
-    const { got } = await play(async ({ lab, role, tapServer }) => {
+    const { got } = await play(async ({ lab, room, role, tapServer }) => {
       await lab.join({ path: { rttMs: 60 }, displayHz: 0, spectateMs: 0, tapServer })
       await lab.run(500)
-      Object.assign(role, { victim, pack: victim, fuse: victim })
+      room.call(() => Object.assign(role, { victim, pack: victim, fuse: victim }))
     })
     return got
   }
@@ -278,7 +278,7 @@ async function spyOn(game, interest: object | undefined, secret: (match) => unkn
   links[0].send('reliable', packControl({ t: 'held', inputs: 2 ** 32 - 1 }))
   await lab.run(1_200)
   const room = lab.host.rooms.get('main')
-  secret({ room, spy: room.world.spy.ownedBy(1), held: held.spy, client })
+  room.call(() => secret({ room, spy: room.world.spy.ownedBy(1), held: held.spy, client }))
   for (const x of [0, 1, 0]) {
     held.rival.move.x = x
     await lab.run(300)

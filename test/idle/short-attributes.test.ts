@@ -20,7 +20,7 @@ it("clients have the server's attributes, while keys and players come and go", a
   const players = [await match.join(), await match.join()]
   const change = () => {
     const owner = any([match.room, ...match.room.players.values()])
-    owner.attributes[any(KEYS)] = structuredClone(any(VALUES))
+    match.room.call(() => (owner.attributes[any(KEYS)] = structuredClone(any(VALUES))))
   }
   const all = (room: { attributes: object; players: ReadonlyMap<number, { attributes: object }> }) =>
     structuredClone([room, ...room.players.values()].map(({ attributes }) => attributes))

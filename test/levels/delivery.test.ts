@@ -94,7 +94,8 @@ describe('players go on to the next map together', () => {
     const rooms = [await lab.join(options), await lab.join(options)]
     const next: typeof rooms = []
     for (const room of rooms) room.onClose(async () => next.push(await room.joinAgain()))
-    room.call(() => lab.host.rooms.get('main')?.close('The round is over.'))
+    const served = lab.host.rooms.get('main')
+    served?.call(() => served.close('The round is over.'))
     await lab.run(2_000)
     expect(rooms.map((room) => room.level.name)).toEqual(['desert', 'desert'])
     expect(next.map((room) => `${room.level.name} ${room.players.size}`)).toEqual(['forest 2', 'forest 2'])
@@ -104,8 +105,11 @@ describe('players go on to the next map together', () => {
     const rules = defineRules(tour, { onCreate: (room) => room.setLevel({ name: room.id.split('-')[1] ?? 'desert' }) })
     const lab = new Lab({ game: tour, rules, seed: 1 })
     const rooms = [await lab.join({ path, room: 'cup' }), await lab.join({ path, room: 'cup' })]
-    room.call(() => lab.host.rooms.get('cup')?.setAttributes({ next: 'cup-forest' }))
-    room.call(() => lab.host.rooms.get('cup')?.close())
+    const cup = lab.host.rooms.get('cup')
+    cup?.call(() => {
+      cup.setAttributes({ next: 'cup-forest' })
+      cup.close()
+    })
     await lab.runUntil(() => rooms.every(({ open }) => !open), 2_000)
     const next = []
     for (const { attributes } of rooms) next.push(await lab.join({ path, room: attributes.next }))

@@ -40,9 +40,7 @@ export function rulesWith(laneFor: (room: string) => Lane | Promise<Lane>) {
   return defineRules(game, {
     onCreate(room) {
       const lane = laneFor(room.id)
-      return lane instanceof Promise
-        ? lane.then((loaded) => room.call(() => room.setLevel(loaded)))
-        : room.setLevel(lane)
+      return lane instanceof Promise ? lane.then((loaded) => () => room.setLevel(loaded)) : room.setLevel(lane)
     },
     onJoin: (room, player) => room.spawn('runner', { owner: player.seat }),
   })

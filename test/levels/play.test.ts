@@ -49,7 +49,8 @@ describe('a level', () => {
   it('may be loaded by an async onCreate, and chosen by the options of the room', async () => {
     const rules = defineRules(game, {
       async onCreate(room) {
-        room.setLevel(await Promise.resolve(laneOf(Number(room.options.wall))))
+        const lane = await Promise.resolve(laneOf(Number(room.options.wall)))
+        return () => room.setLevel(lane)
       },
     })
     const ann = await testMatch(game, rules, { roomOptions: { wall: 70 } }).join()

@@ -128,7 +128,7 @@ describe.each([
     const room = await join(game, await (await visit('bob')).create({ room: 'open-hall' }), { link })
     const hall = roomOf('open-hall')
     const closed = new Promise((resolve) => room.onClose(resolve))
-    hall.travel(hall.players.get(room.seat) ?? expect.unreachable(), { room: 'cellar' })
+    hall.call(() => hall.travel(hall.players.get(room.seat) ?? expect.unreachable(), { room: 'cellar' }))
     await closed
     await expect(room.joinDestination(game)).rejects.toMatchObject(REFUSED)
     const back = await room.joinAgain()
@@ -149,8 +149,8 @@ it('a refused traveller keeps its character, and a ticket that the game has issu
     const final = () => server.rooms.get('final') ?? expect.unreachable()
     const bob = (seat: number) => final().players.get(seat) ?? expect.unreachable()
     const closed = new Promise((resolve) => room.onClose(resolve))
-    purse.change([bob(room.seat)], (data) => void data.gold++)
-    final().travel(bob(room.seat), { room: 'cellar' })
+    final().call(() => purse.change([bob(room.seat)], (data) => void data.gold++))
+    final().call(() => final().travel(bob(room.seat), { room: 'cellar' }))
     await closed
     await expect(room.joinDestination(game)).rejects.toMatchObject(REFUSED)
     const back = await room.joinAgain()

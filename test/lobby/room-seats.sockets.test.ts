@@ -63,7 +63,7 @@ const LATER_FOR_TWO: Partial<Rules<Duel>> = {
   async onCreate(room) {
     // The room loads something until quick match has promised it to a player.
     await expect.poll(() => listed()?.includes(`1/${duel.maxPlayers} open`), PATIENCE).toBe(true)
-    room.setSeats(2)
+    return () => room.setSeats(2)
   },
 }
 

@@ -59,7 +59,8 @@ export async function fireEarlyRolls(options: { maxInputWaitMs?: number } = {}) 
     await lab.run(50)
   }
   await lab.run(300)
-  room.call(() => lab.host.rooms.get('main')?.close())
+  const served = lab.host.rooms.get('main')
+  served?.call(() => served.close())
   await lab.run(100)
   return { judged, shown, recording: new Uint8Array(Buffer.concat(parts)) }
 }

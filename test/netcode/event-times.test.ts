@@ -169,7 +169,7 @@ describe('an event plays when its emitter is drawn', () => {
 
   it('for a child that is carried', LONG, async () => {
     const { room, own, other, play } = await start({}, true)
-    room.spawn('pot', { x: 100 })
+    room.call(() => room.spawn('pot', { x: 100 }))
     await play(['grab'], ['light'])
     own.expectInTime()
     other.expectInTime()
@@ -177,7 +177,7 @@ describe('an event plays when its emitter is drawn', () => {
 
   it('for an item that is picked up while its earlier event waits', LONG, async () => {
     const { lab, room, ann, own, other } = await start({}, true)
-    room.spawn('pot', { x: 100, fuse: FUSE_TICKS + 10 })
+    room.call(() => room.spawn('pot', { x: 100, fuse: FUSE_TICKS + 10 }))
     await lab.run(380)
     ann.press('grab')
     await lab.run(1_000)
@@ -187,7 +187,7 @@ describe('an event plays when its emitter is drawn', () => {
 
   it('for an entity that a step gives away, whose events only the server knows', LONG, async () => {
     const { room, own, other, play } = await start({})
-    room.spawn('pot', { x: 100, owner: 1 })
+    room.call(() => room.spawn('pot', { x: 100, owner: 1 }))
     await play(['light', 'drop'])
     own.expectInTime()
     other.expectInTime()
@@ -207,7 +207,7 @@ describe('an event plays when its emitter is drawn', () => {
   describe.each([0, 1])('for an entity of seat %i', (owner) => {
     it.each(MODES)('with %s', LONG, async (_, setup, carries) => {
       const { room, own, other, play } = await start(setup, carries)
-      room.spawn('pot', { x: 100, owner, fuse: FUSE_TICKS + 20 })
+      room.call(() => room.spawn('pot', { x: 100, owner, fuse: FUSE_TICKS + 20 }))
       await play([])
       own.expectInTime()
       other.expectInTime()
@@ -232,7 +232,7 @@ describe('an event plays when its emitter is drawn', () => {
 
   it('for an entity whose inputs arrive late', LONG, async () => {
     const { lab, room, ann, own, other, uplink, players } = await start({})
-    room.spawn('pot', { x: 100, owner: 1 })
+    room.call(() => room.spawn('pot', { x: 100, owner: 1 }))
     await lab.run(500)
     uplink.freeze()
     ann.press('light')
@@ -247,7 +247,7 @@ describe('an event plays when its emitter is drawn', () => {
   it('for a spectator', LONG, async () => {
     const { lab, room, play, record, path } = await start({}, true)
     const spectator = record(await lab.join({ path, spectateMs: 0 }))
-    room.spawn('pot', { x: 100 })
+    room.call(() => room.spawn('pot', { x: 100 }))
     await play(['grab'], ['drop', 'light'])
     spectator.expectInTime()
   })
@@ -258,8 +258,10 @@ describe('an event plays when its emitter is drawn', () => {
   ] as const)('in a kill cam, for an item that is %s', LONG, async (_, presses) => {
     const { lab, room, other, play, players } = await start({}, true)
     const [ann, bob] = players
-    room.spawn('pot', { x: 100 })
-    bob?.watch(ann, { msAgo: 300, forMs: 5_000 })
+    room.call(() => {
+      room.spawn('pot', { x: 100 })
+      bob?.watch(ann, { msAgo: 300, forMs: 5_000 })
+    })
     await play(['grab'], [...presses])
     await lab.run(400)
     other.expectInTime()
@@ -298,7 +300,8 @@ describe('an event plays when its emitter is drawn', () => {
       for (const { n } of view.bomb) lastFrames[n] = frame
     })
     ann.onEvent('burst', ({ n }) => bursts.push([n, frame]))
-    for (const n of [0, 1]) lab.host.rooms.get('main')?.spawn('bomb', { n, x: 2.1 + 60 * n, fuse: 120 })
+    const room = lab.host.rooms.get('main')
+    for (const n of [0, 1]) room?.call(() => room.spawn('bomb', { n, x: 2.1 + 60 * n, fuse: 120 }))
     await lab.run(2_600)
     expect(bursts.map(([n]) => n)).toEqual([0, 1])
     expect((lastFrames[1] ?? 0) - (lastFrames[0] ?? 0)).toBeGreaterThan(2 * MAX_FRAMES_APART)
@@ -309,9 +312,9 @@ describe('an event plays when its emitter is drawn', () => {
 describe('an event waits for playback', () => {
   it('if the rules emit it, even while the player carries an item', LONG, async () => {
     const { lab, room, own, play } = await start({}, true)
-    room.spawn('pot', { x: 100 })
+    room.call(() => room.spawn('pot', { x: 100 }))
     await play(['grab'])
-    room.emit('gong')
+    room.call(() => room.emit('gong'))
     await lab.run(400)
     expect(own.names).toEqual(['gong'])
     expect(own.played[0]?.ticksAhead).toBeLessThanOrEqual(1.1)
@@ -319,7 +322,7 @@ describe('an event waits for playback', () => {
 
   it('if interest hides its emitter', LONG, async () => {
     const { room, own, other, play } = await start({ isHidden: true, predict: POTS })
-    room.spawn('pot', { x: 100, fuse: FUSE_TICKS + 20 })
+    room.call(() => room.spawn('pot', { x: 100, fuse: FUSE_TICKS + 20 }))
     await play([])
     own.expectInTime()
     expect([other.lastPotFrame, other.names]).toEqual([-1, ['ticked', 'broke']])
@@ -335,7 +338,7 @@ it.each([
   ann.leave()
   const taken = vi.spyOn(EventDeduplicator.prototype, 'takeNew')
   onTestFinished(() => taken.mockRestore())
-  const { id } = room.spawn('pot', { x: 100, fuse: FUSE_TICKS })
+  const { id } = room.call(() => room.spawn('pot', { x: 100, fuse: FUSE_TICKS }))
   await lab.run(450)
   expect(taken.mock.results.map(({ value }) => [value.name, value.emitter])).toEqual([['ticked', learns ? id : 0]])
 })
@@ -343,11 +346,11 @@ it.each([
 describe('a predicted event that a rollback removes', () => {
   it('is withdrawn if it has played, and never plays if it still waits', LONG, async () => {
     const { lab, room, own, other, play } = await start({}, true)
-    const pot = room.spawn('pot', { x: 100 })
+    const pot = room.call(() => room.spawn('pot', { x: 100 }))
     await play(['grab'])
-    pot.fuse = FUSE_TICKS
+    room.call(() => (pot.fuse = FUSE_TICKS))
     await lab.run(200)
-    pot.fuse = 0
+    room.call(() => (pot.fuse = 0))
     await lab.run(600)
     expect([own.names, own.withdrawn]).toEqual([['ticked'], ['ticked']])
     expect([other.names, other.withdrawn]).toEqual([[], []])

@@ -40,17 +40,21 @@ describe('an event with a position', () => {
         page.onEvent('gong', () => heard.push(`${seat} gong`))
         page.onClose(() => heard.push(`${seat} closed`))
       }
-      const room = [...lab.host.rooms.values()][0]
+      const [room] = lab.host.rooms.values()
       await lab.run(500)
-      room.call(() => room?.emit('bang', { x: -5_001, y: 0 }))
-      room.call(() => room?.emit('bang', { x: 5_001, y: 0 }))
-      room.call(() => room?.emit('bang', { x: 0, y: 0 }))
-      room.call(() => room?.emit('gong'))
+      room.call(() => {
+        room.emit('bang', { x: -5_001, y: 0 })
+        room.emit('bang', { x: 5_001, y: 0 })
+        room.emit('bang', { x: 0, y: 0 })
+        room.emit('gong')
+      })
       await lab.run(500)
       expect(heard.sort()).toEqual(['1 bang -5001', '1 gong', '2 bang 5001', '2 gong'])
       heard.length = 0
-      room.call(() => room?.emit('bang', { x: 5_002, y: 0 }))
-      room.call(() => room?.close())
+      room.call(() => {
+        room.emit('bang', { x: 5_002, y: 0 })
+        room.close()
+      })
       await lab.run(500)
       expect(heard.indexOf('2 bang 5002')).toBeGreaterThanOrEqual(0)
       expect(heard.indexOf('2 closed')).toBeGreaterThan(heard.indexOf('2 bang 5002'))

@@ -150,7 +150,7 @@ describe('during a stall', LONG, () => {
     const { lab, uplink, hero, match } = await play({}, () => ({}), { rules: { rests: true } })
     await lab.run(500)
     uplink.freeze()
-    hero.vx = 100
+    lab.host.rooms.get('main').call(() => (hero.vx = 100))
     const { tick } = match
     await lab.run(700)
     uplink.thaw()
@@ -260,7 +260,8 @@ describe('late presses', () => {
     await match.until(-2)
     match.uplink.freeze()
     await match.until(10)
-    room.call(() => match.lab.host.rooms.get('main').kick(match.player, 'Goodbye.'))
+    const room = match.lab.host.rooms.get('main')
+    room.call(() => room.kick(match.player, 'Goodbye.'))
     await match.until(12)
     const next = await match.lab.join({ path: { rttMs: 40 }, room: 'main' })
     match.uplink.thaw()

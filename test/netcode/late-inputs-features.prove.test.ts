@@ -175,14 +175,14 @@ it('a recording, a spectator and a kill cam show the late presses once', async (
     viewer.onFrame((view, { watching }) => Object.assign(shown, { x: view.hero.ownedBy(1)?.x, of: watching?.seat }))
     return shown
   })
-  match.core.forRules.players.get(2).watch(match.player)
+  match.core.forRules.call(() => match.core.forRules.players.get(2).watch(match.player))
   await match.stallScript(80)
   expect(await match.result(1_000)).toEqual(EXACT)
   expect(seen).toEqual([
     { dug: [1, 2, 4], x: 3, of: 1 },
     { dug: [1, 2, 4], x: 3, of: undefined },
   ])
-  match.core.forRules.close()
+  match.core.forRules.call(() => match.core.forRules.close())
   await match.lab.run(100)
   const check = new JournalVerifier(openJournal(new Uint8Array(Buffer.concat(chunks)), game))
   let gold = 0

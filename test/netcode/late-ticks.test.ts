@@ -63,7 +63,7 @@ async function playAround(middle: number, middleMs: number, ordered: boolean, mo
   const room = lab.host.rooms.get('main')
   expect(middle - room.tick).toBeLessThan((middleMs * 60) / 1000)
   page.onEvent('fired', () => counts.events++)
-  room.scheduleEvery('count', 1_000)
+  room.call(() => room.scheduleEvery('count', 1_000))
   for (let n = 0; n < 8; n++) {
     page.press('fire')
     void page.request('ask').then(() => counts.answers++)
@@ -72,7 +72,7 @@ async function playAround(middle: number, middleMs: number, ordered: boolean, mo
   await lab.run(3_000)
   const pawn = room.world.pawn.ownedBy(page.seat)
   const walked = [pawn.x, watcher.debug.server.pawn.ownedBy(page.seat).x]
-  pawn.x = 0
+  room.call(() => (pawn.x = 0))
   await lab.run(1_000)
   const { lateInputs, clampedStamps, refusedPresses } = room.players.get(page.seat).stats
   const { checkFailures, stalls, frames } = page.client.counts
@@ -110,7 +110,7 @@ it('a room ends at the last tick, and its world wakes at the first, with its tim
   ;(await join()).onClose((reason) => reasons.push(reason))
   const old = lab.host.rooms.get('main')
   const ticksLeft = old.tick + 120 - LAST_TICK
-  room.call(() => {
+  old.call(() => {
     old.schedule('ring', 2_000)
     old.spawn('pawn', { x: 7 })
   })

@@ -136,7 +136,8 @@ async function play({ rules, path, viewer, snapshotRate, short }: Setting) {
   stop()
   await lab.run(300)
   expect(room.stats.checkFailures).toBe(0)
-  room.call(() => lab.host.rooms.get('main')?.close())
+  const served = lab.host.rooms.get('main')
+  served?.call(() => served.close())
   await lab.run(100)
   return { game, flights, judged, frames, recording: new Uint8Array(Buffer.concat(parts)) }
 }

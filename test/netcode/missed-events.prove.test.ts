@@ -319,7 +319,7 @@ it('a bird that comes into view during an outage keeps its earlier songs to itse
   connection.cut()
   await lab.run(250)
   const server = lab.host.rooms.get('main')
-  for (const bird of server?.world.bird ?? []) bird.isCloaked = 0
+  for (const bird of server?.world.bird ?? []) server?.call(() => (bird.isCloaked = 0))
   const shownTick = server?.tick ?? Number.NaN
   await lab.run(100)
   connection.mend()

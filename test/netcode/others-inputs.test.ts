@@ -140,14 +140,15 @@ describe('inputs that other players hold', () => {
 
   it('are not sent while interest hides their player', { tags: ['long'] }, async () => {
     const { lab, bob, got, watch } = await start('all', { hasInterest: true })
-    const fighter = lab.host.rooms.get('main')?.world.fighter.ownedBy(2)
-    if (fighter) fighter.x = 800
+    const room = lab.host.rooms.get('main')
+    const place = (x: number) => room?.call(() => Object.assign(room.world.fighter.ownedBy(2) ?? {}, { x }))
+    place(800)
     await lab.run(1_500)
     const messages = got.length
     bob.holds = { ...HELD, stance: 3 }
     await lab.run(300)
     expect(got).toHaveLength(messages)
-    if (fighter) fighter.x = 0
+    place(0)
     await lab.run(500)
     expect(await watch(100)).toEqual(['guard 1 lean 1 plan 0 stance 3'])
   })

@@ -83,7 +83,7 @@ describe.each([
   ['int', int(0, 2000)],
 ])('with a position of %s', (_, number) => {
   it('a correction slides the position, and shows the health at once', async () => {
-    const { lab, hero, frames, healths, leap, advice } = await lone(number)
+    const { lab, room, hero, frames, healths, leap, advice } = await lone(number)
     room.call(() => Object.assign(hero, { left: 100, health: 0 }))
     await lab.run(1_600)
     expect(healths()).toEqual([100, 0])
@@ -106,7 +106,7 @@ describe.each([
   })
 
   it('the client and the server start a shot at the same place during a slide', async () => {
-    const { lab, hero, player, origins } = await lone(number, true)
+    const { lab, room, hero, player, origins } = await lone(number, true)
     room.call(() => (hero.left += 300))
     await lab.run(150)
     player.press('fire')

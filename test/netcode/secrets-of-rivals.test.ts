@@ -152,7 +152,7 @@ it('a client draws what `predict` says, also of a rival with a secret', { tags: 
 
 it('a rival who joins the team is predicted rightly, without a jump', { tags: ['long'] }, async () => {
   const { lab, room, errorAt, frames } = await play({ by: 'plan' })
-  for (const player of room?.players.values() ?? []) player.team = 1
+  for (const player of room?.players.values() ?? []) room?.call(() => (player.team = 1))
   await lab.run(4000)
   expect(errorAt('tick')).toBeLessThan(0.1)
   const xs = frames.map(({ x }) => x).filter((x) => x > 0)

@@ -73,7 +73,8 @@ export async function fireThroughStall(button: 'fire' | 'lob' | 'roll' = 'fire',
   await lab.run(300)
   room.press('scan')
   await lab.run(500)
-  room.call(() => lab.host.rooms.get('main')?.close())
+  const served = lab.host.rooms.get('main')
+  served?.call(() => served.close())
   await lab.run(100)
   return { judged, played, drawn: [...drawn].filter(Boolean), recording: new Uint8Array(Buffer.concat(parts)) }
 }

@@ -73,7 +73,8 @@ it.for([false, true])('a ship that wraps is still hit, and the hit says so; inte
   if (hasInterest) return
 
   // A replay runs the steps again, with the rewind that clients use.
-  room.call(() => lab.host.rooms.get('main')?.close())
+  const served = lab.host.rooms.get('main')
+  served?.call(() => served.close())
   await lab.run(100)
   const replay = new Replay(openJournal(new Uint8Array(Buffer.concat(recorded)), game))
   while (replay.step()) {}

@@ -100,9 +100,11 @@ it('presses, attributes and warnings arrive once, in many random matches', async
     if (server === undefined || player === undefined) throw new Error('the player has no seat')
     let [said, pressed] = [0, 0]
     for (let step = 0; step < 400; step++) {
-      if (random.next() < 0.5) server.warn(player, `${said++}`)
+      if (random.next() < 0.5) server.call(() => server.warn(player, `${said++}`))
       if (random.next() < 0.5)
-        server.setAttributes({ n: step, history: { ...server.attributes.history, [`step ${step % 20}`]: step } })
+        server.call(() =>
+          server.setAttributes({ n: step, history: { ...server.attributes.history, [`step ${step % 20}`]: step } }),
+        )
       if (random.next() < 0.2) {
         room.press('wave')
         pressed++

@@ -232,7 +232,8 @@ it("a correction slides a body's position and the fields that ask for it, but no
   player.onFrame(({ hero }) => {
     for (const name of ['x', 'health', 'size'] as const) shown[name].add(hero.at(0)[name])
   })
-  room.call(() => Object.assign(lab.host.rooms.get('main')?.world.hero.at(0) ?? {}, { x: 30, health: 100, size: 100 }))
+  const room = lab.host.rooms.get('main')
+  room?.call(() => Object.assign(room.world.hero.at(0) ?? {}, { x: 30, health: 100, size: 100 }))
   await lab.run(500)
   expect([...shown.health]).toEqual([0, 100])
   expect(Math.min(shown.x.size, shown.size.size)).toBeGreaterThan(10)
@@ -255,7 +256,8 @@ it.each(['own', 'all', 'near'] as const)("a correction slides a body's speeds, w
     for (const name of names) shown[name].push(hero.at(0)[name])
   })
   const pushed = { vx: 50, vy: -50, spin: 2 }
-  room.call(() => Object.assign(lab.host.rooms.get('main')?.world.hero.at(0) ?? {}, pushed))
+  const room = lab.host.rooms.get('main')
+  room?.call(() => Object.assign(room.world.hero.at(0) ?? {}, pushed))
   await lab.run(1_000)
   for (const name of names) {
     const shares = shown[name].map((speed) => speed / pushed[name])

@@ -77,7 +77,7 @@ async function watch(kind: Kind, path: keyof typeof PATHS, displayHz: number) {
     change,
     teleport(x: number) {
       change({ x })
-      room.world.ball.get(id)?.teleported()
+      room.call(() => room.world.ball.get(id)?.teleported())
     },
     /** The ball teleports itself in half a second. Returns that tick. */
     plan(toX: number) {
@@ -93,9 +93,7 @@ async function watch(kind: Kind, path: keyof typeof PATHS, displayHz: number) {
       await happen()
       await lab.run(1_200)
       const shown = room.world.ball.get(id)
-      room.call(() => {
-        if (shown !== undefined) room.despawn(shown)
-      })
+      if (shown !== undefined) room.call(() => room.despawn(shown))
       return places
     },
   }
@@ -108,8 +106,8 @@ describe('a teleport is one jump', () => {
   ] as const)('for the other player in `testMatch`: %s, %s `teleported()`', { tags: ['long'] }, async (kind, call) => {
     const match = testMatch(gameOf(kind), {}, { network: { rttMs: 80 } })
     const [ann, bob] = [await match.join(), await match.join()]
-    match.room.spawn('ball', { owner: bob.seat, x: HOME, y: 60 })
-    const { id } = match.room.spawn('ball', { owner: ann.seat, x: HOME })
+    match.room.call(() => match.room.spawn('ball', { owner: bob.seat, x: HOME, y: 60 }))
+    const { id } = match.room.call(() => match.room.spawn('ball', { owner: ann.seat, x: HOME }))
     const places: number[] = []
     bob.room.onFrame((view) => {
       const x = view.ball.get(id)?.x
@@ -118,8 +116,10 @@ describe('a teleport is one jump', () => {
     const wanted = [HOME, 2_000, HOME, 2_000]
     for (const x of wanted) {
       const ball = match.room.world.ball.get(id)
-      Object.assign(ball ?? {}, { x })
-      if (call === 'with') ball?.teleported()
+      match.room.call(() => {
+        Object.assign(ball ?? {}, { x })
+        if (call === 'with') ball?.teleported()
+      })
       await match.run(317)
     }
     expect(places).toEqual(wanted)

@@ -161,7 +161,8 @@ it('a page cannot give a room a roster', async () => {
   await join({ room: 'forged', auth: 'ann', created })
   const { room } = await net.get((await visit('ann')).create({ attributes: { [ROSTER]: 'duel', ranked: 'playing' } }))
   const { rooms } = net.server(0).host
-  expect([rooms.get('forged')?.ranked, room.call(() => rooms.get(room)?.rate([1, 2]))]).toEqual([undefined, false])
+  const made = rooms.get(room)
+  expect([rooms.get('forged')?.ranked, made?.call(() => made.rate([1, 2]))]).toEqual([undefined, false])
 })
 
 it.each(['before', 'after'])('a result counts once if the shard dies %s it, and the database fails', async (when) => {
@@ -171,9 +172,7 @@ it.each(['before', 'after'])('a result counts once if the shard dies %s it, and 
   await join({ room: 'main', auth: 'bob' })
   expect(JSON.stringify((await join({ room: 'main', auth: 'ann' })).messages)).not.toContain('bob')
   database.losesResults = true
-  old.forRules.call(() => {
-    if (when === 'after') old.forRules.rate([1, 2])
-  })
+  if (when === 'after') old.forRules.call(() => old.forRules.rate([1, 2]))
   await net.run(100)
   const replica = to.openReplica(old.backup.keyframe())
   from.dropRoom('main', { code: 'CONNECTION_LOST', message: 'the shard died.' })

@@ -214,7 +214,7 @@ it('no player changes sides while the match runs', async () => {
 type Started = ReturnType<typeof start>
 type Page = Awaited<ReturnType<Started['join']>>
 const kickAll = (room: RulesRoomOf<typeof game>) =>
-  room.players.forEach((player) => void room.call(() => room.kick(player, 'Out.')))
+  room.call(() => room.players.forEach((player) => void room.kick(player, 'Out.')))
 const cutApart = async ({ match }: Started, pages: Page[]) => {
   for (const page of pages) {
     page.disconnect()
@@ -226,7 +226,7 @@ const together: Record<string, (started: Started, pages: Page[]) => unknown> = {
   'are cut off a few ticks apart': cutApart,
   leave: (_started, pages) => pages.map(({ room }) => room.leave()),
   'are kicked': ({ match }) => kickAll(match.room),
-  'lose their room': ({ match }) => match.room.close(),
+  'lose their room': ({ match }) => match.room.call(() => match.room.close()),
   'are kicked, or were cut off': async (started, pages) => {
     await cutApart(started, pages.slice(1))
     kickAll(started.match.room)

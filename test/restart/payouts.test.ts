@@ -153,7 +153,7 @@ it('a keyframe between two ticks has no effect of a sale that it lacks', async (
   const { rig, first, start, rules, ann, booked } = await annPlays()
   const { forRules, time } = first.host.runner.roomNamed('den')
   time.handle.pause()
-  rules.messages.sell(forRules, forRules.players.get(1))
+  forRules.call(() => rules.messages.sell(forRules, forRules.players.get(1)))
   first.journals.flush(Number.POSITIVE_INFINITY)
   await rig.run(100)
   first.kill()

@@ -119,9 +119,9 @@ async function play(
 describe('watching another player', () => {
   it.each([false, true])('shows its view, and its private fields only with secrets: %s', LONG, async (secrets) => {
     const { lab, room, first, player } = await play(4, NEAR)
-    player(1).watch(player(4), { secrets })
+    room.call(() => player(1).watch(player(4), { secrets }))
     await lab.run(300)
-    room.world.hero.ownedBy(3)?.trail.push(7)
+    room.call(() => room.world.hero.ownedBy(3)?.trail.push(7))
     await lab.run(400)
     const hidden = { y: 100, trail: [], ammo: 0, diary: '', life: 0 }
     expect(first.frames.at(-1)).toMatchObject({ own: 4, watching: { seat: 4, msAgo: 0 } })
@@ -131,7 +131,7 @@ describe('watching another player', () => {
       { ...hidden, owner: 4, ...(secrets && { ammo: 14, diary: 'of 4', life: 24 }) },
     ])
     expect(player(1).watching).toBe(4)
-    player(1).watch(undefined)
+    room.call(() => player(1).watch(undefined))
     await lab.run(300)
     expect(player(1).watching).toBeUndefined()
     expect(first.frames.at(-1)).not.toHaveProperty('watching')
@@ -146,7 +146,7 @@ describe('watching another player', () => {
       link.send = (lane, bytes) => void (isCut || send(lane, bytes))
       return link
     }
-    const { lab, first, join, player } = await play(1, {}, { displayHz: 10 }, host)
+    const { lab, room, first, join, player } = await play(1, {}, { displayHz: 10 }, host)
     const killer = await join({ path: { rttMs: 60, ordered: false }, displayHz: 60, tapClient })
     await lab.run(1_000)
     const aimed: unknown[] = []
@@ -160,7 +160,7 @@ describe('watching another player', () => {
     await lab.run(300)
     const shownIn: number[] = []
     first.room.onEvent('shot', (_, { watched }) => void (watched && shownIn.push(first.frames.length)))
-    player(1).watch(player(2), { msAgo: 1_000 })
+    room.call(() => player(1).watch(player(2), { msAgo: 1_000 }))
     await lab.run(1_200)
     return { aimed, shown: shownIn.map((frame) => first.frames[frame]?.viewTick) }
   }
@@ -176,15 +176,21 @@ describe('watching another player', () => {
 
   it('plays the events that the watched player gets, in place of those near the watcher', LONG, async () => {
     const { lab, room, first, others, player } = await play(4, NEAR)
-    room.emit('boom', { x: 100, y: 100 })
-    player(1).watch(player(4))
+    room.call(() => {
+      room.emit('boom', { x: 100, y: 100 })
+      player(1).watch(player(4))
+    })
     await lab.run(400)
-    for (const x of [100, 1_000, 1_900]) room.emit('boom', { x, y: 100 })
+    room.call(() => {
+      for (const x of [100, 1_000, 1_900]) room.emit('boom', { x, y: 100 })
+    })
     await lab.run(300)
     others[2]?.room.press('fire')
     await lab.run(400)
-    room.emit('boom', { x: 100, y: 100 })
-    player(1).watch(undefined)
+    room.call(() => {
+      room.emit('boom', { x: 100, y: 100 })
+      player(1).watch(undefined)
+    })
     await lab.run(400)
     const played = first.events.map(({ name, own, watched = false }) => [name, own, watched])
     expect(played).toEqual([
@@ -199,9 +205,9 @@ describe('watching another player', () => {
     const links: Link[] = []
     const tapServer = (link: Link) => links[links.push(link) - 1] as Link
     const again = { tapServer, redials: () => ({ rttMs: 60 }) }
-    const { lab, first, join, player } = await play(1, NEAR, again)
+    const { lab, room, first, join, player } = await play(1, NEAR, again)
     await join({ ...again, sample: () => ({ move: 1 }) })
-    player(1).watch(player(2))
+    room.call(() => player(1).watch(player(2)))
     for (const link of [...links]) {
       await lab.run(500)
       link.close({ code: 'CONNECTION_LOST', message: '' })
@@ -217,7 +223,7 @@ describe('watching another player', () => {
     const { lab, room, first, player } = await play(2)
     await lab.run(4_000)
     expect(room.stats.isResting).toBe(true)
-    player(1).watch(player(2), { msAgo: 500 })
+    room.call(() => player(1).watch(player(2), { msAgo: 500 }))
     await lab.run(1_000)
     expect(first.watched.length).toBeGreaterThan(12)
     expect(first.frames.at(-1)?.watching).toBeUndefined()
@@ -235,9 +241,11 @@ describe('watching another player', () => {
       return link
     }
     const { lab, room, first, player } = await play(2, {}, { tapServer })
-    for (let n = 0; n < 40_000; n++) room.world.ground.set(n % 200, Math.floor(n / 200), room.random() * 65_535)
+    room.call(() => {
+      for (let n = 0; n < 40_000; n++) room.world.ground.set(n % 200, Math.floor(n / 200), room.random() * 65_535)
+    })
     await lab.run(800)
-    player(1).watch(player(2))
+    room.call(() => player(1).watch(player(2)))
     await lab.run(400)
     expect(bytes).toBeGreaterThan(40_000)
     expect(bytes).toBeLessThan(0.4 * 131_072 + 2 * 16_384)
@@ -246,7 +254,7 @@ describe('watching another player', () => {
   })
 
   it('leaves a page that cannot watch with its own view', async () => {
-    const { lab, join, player } = await play(1)
+    const { lab, room, join, player } = await play(1)
     const older = await join({}, makeGame(undefined))
     room.call(() => player(2).watch(player(1)))
     await lab.run(500)
@@ -299,19 +307,20 @@ describe('watching another player', () => {
   it.each(['move', 'failover'])('keeps its delay through a %s, which ends a kill cam', LONG, async (way) => {
     const cluster = new SpectatedCluster(game, Array(3).fill({ game, rules: { ...joining, ...NEAR } }))
     const [page] = [new Page(await cluster.join({ auth: 'ann' })), await cluster.join({ auth: 'bo' })]
-    const player = (seat: number) => cluster.owner.server.host.rooms.get('main')?.players.get(seat)
+    const room = () => cluster.owner.server.host.rooms.get('main')
+    const player = (seat: number) => room()?.players.get(seat)
     await cluster.run(2_000)
-    player(1)?.watch(player(2), { msAgo: 1_000, forMs: 60_000 })
+    room()?.call(() => player(1)?.watch(player(2), { msAgo: 1_000, forMs: 60_000 }))
     await cluster.run(500)
     expect(page.frames.at(-1)?.own).toBe(2)
-    player(2)?.watch(player(1), { msAgo: 2_400, forMs: 4_500 })
+    room()?.call(() => player(2)?.watch(player(1), { msAgo: 2_400, forMs: 4_500 }))
     await cluster.run(100)
     if (way === 'move') await cluster.move()
     else cluster.kill(cluster.owner)
     await cluster.run(way === 'move' ? 1_500 : 8_000)
     expect([player(1)?.watching, player(2)?.watching]).toEqual([2, undefined])
     expect(page.frames.at(-1)?.watching).toEqual({ seat: 2, msAgo: 1_000 })
-    player(1)?.watch(player(2), { msAgo: 3_000, secrets: true })
+    room()?.call(() => player(1)?.watch(player(2), { msAgo: 3_000, secrets: true }))
     await cluster.run(400)
     expect(page.frames.at(-1)?.heroes.map(({ ammo }) => ammo)).toEqual([0, 12])
   })
@@ -319,14 +328,14 @@ describe('watching another player', () => {
   it('catches up when a hidden page draws again', LONG, async () => {
     let isHidden = false
     const held: (() => void)[] = []
-    const { lab, join, player } = await play(1, {}, { sample: () => ({ move: 1 }) })
+    const { lab, room, join, player } = await play(1, {}, { sample: () => ({ move: 1 }) })
     const clientHost = lab.clientHost.bind(lab)
     lab.clientHost = (...given) => {
       const host = clientHost(...given)
       return { ...host, requestFrame: (run) => host.at(host.now() + 16, () => (isHidden ? held.push(run) : run())) }
     }
     const page = await join()
-    player(2).watch(player(1))
+    room.call(() => player(2).watch(player(1)))
     await lab.run(500)
     isHidden = true
     await lab.run(4_000)
@@ -338,17 +347,20 @@ describe('watching another player', () => {
   })
 
   it('says what is wrong with a call or a definition', async () => {
-    const { player } = await play(1)
+    const { room, player } = await play(1)
     const ann = player(1)
-    expect(() => ann.watch(ann, { msAgo: 3_001 })).toThrow(/allows 0 to 3000.*maxMsAgo/)
-    expect(() => ann.watch(ann, { msAgo: Number.NaN })).toThrow(/msAgo: NaN/)
-    expect(() => ann.watch(ann, { forMs: 0 })).toThrow(/forMs: 0/)
-    expect(() => ann.watch(2 as never)).toThrow(/2, which is no player.*players\.get/)
+    const watch = (...given: Parameters<typeof ann.watch>) => room.call(() => ann.watch(...given))
+    expect(() => watch(ann, { msAgo: 3_001 })).toThrow(/allows 0 to 3000.*maxMsAgo/)
+    expect(() => watch(ann, { msAgo: Number.NaN })).toThrow(/msAgo: NaN/)
+    expect(() => watch(ann, { forMs: 0 })).toThrow(/forMs: 0/)
+    expect(() => watch(2 as never)).toThrow(/2, which is no player.*players\.get/)
     expect(() => makeGame(watchable({ maxMsAgo: 10_001 }))).toThrow(/maxMsAgo/)
     expect(() => makeGame(true as never)).toThrow(/watchable/)
     const plain = testMatch(makeGame(undefined), joining)
     await plain.join()
-    expect(() => plain.room.players.get(1)?.watch(undefined)).toThrow(/Add `watch: watchable\(\)`/)
+    expect(() => plain.room.call(() => plain.room.players.get(1)?.watch(undefined))).toThrow(
+      /Add `watch: watchable\(\)`/,
+    )
   })
 })
 
@@ -363,7 +375,7 @@ describe('a kill cam', () => {
       await match.run(1_500)
       const gapNow = ([a, b] = ann.state('hero')) => (a?.y ?? 0) - (b?.y ?? 0)
       const gap = gapNow()
-      match.room.players.get(1)?.watch(match.room.players.get(2), { msAgo: 500 })
+      match.room.call(() => match.room.players.get(1)?.watch(match.room.players.get(2), { msAgo: 500 }))
       await match.run(300)
       const frame = new Promise<FrameInfo>((resolve) => ann.room.onFrame((_, info) => resolve(info)))
       await match.run(50)
@@ -383,7 +395,7 @@ describe('a kill cam', () => {
       const atShot = killer.frames.at(-1)
       await lab.run(2_400)
       const calledTick = room.tick + 1
-      player(1).watch(player(2), { msAgo: 3_000 })
+      room.call(() => player(1).watch(player(2), { msAgo: 3_000 }))
       let shown: Page['frames'][number] | undefined
       first.room.onEvent('shot', () => queueMicrotask(() => (shown = first.frames.at(-1))))
       await lab.run(3_400)
@@ -405,13 +417,13 @@ describe('a kill cam', () => {
         await page?.room.leave()
         await lab.run(100)
         const next = await join()
-        Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo })
+        room.call(() => Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo }))
         await lab.run(600)
         return next
       }
-      Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo: 50 })
+      room.call(() => Object.assign(room.world.hero.ownedBy(2) ?? {}, { ammo: 50 }))
       const killer = await replace(others[0], 12)
-      player(1).watch(player(2), { msAgo: 3_000, forMs: 9_000, secrets: true })
+      room.call(() => player(1).watch(player(2), { msAgo: 3_000, forMs: 9_000, secrets: true }))
       await replace(killer, 70)
       await lab.run(800)
       expect(first.watched.length).toBeGreaterThan(15)

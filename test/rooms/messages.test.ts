@@ -135,7 +135,7 @@ describe('messages in both directions', () => {
       let [sent, said] = [0, 0]
       for (let step = 0; step < 400; step++) {
         for (let n = random.int(0, 20); n > 0; n--) room.send('block', { n: sent++, name: '' })
-        for (let n = random.int(0, 20); n > 0; n--) server?.broadcast('said', { n: said++ })
+        for (let n = random.int(0, 20); n > 0; n--) server?.call(() => server.broadcast('said', { n: said++ }))
         if (random.next() < 0.02) links.at(-1)?.close(LOST)
         await lab.run(random.int(1, 40))
       }

@@ -161,9 +161,9 @@ it('a player who reconnects gets what it has missed, and keeps the objects that 
   const { room, links } = await join()
   const { alive } = room.state
   links[0].close({ code: 'CONNECTION_LOST', message: '' })
-  core().forRules.state.notes[1] = 'seer'
+  core().forRules.call(() => (core().forRules.state.notes[1] = 'seer'))
   await lab.run(3_000)
-  core().forRules.state.day = 2
+  core().forRules.call(() => (core().forRules.state.day = 2))
   await lab.run(200)
   expect([links.length, room.state.note, room.state.day]).toEqual([2, 'seer', 2])
   expect(room.state.alive).toBe(alive)
@@ -189,7 +189,9 @@ it.each([false, true])('a bot has its own view from its first tick (direct: %s)'
   const match = testMatch(game, { state: defineState({ initial, view }), onJoin, messages: { ask() {} } }, { bots })
   await match.join()
   await match.run(500)
-  for (const { seat, isBot } of match.room.players.values()) match.room.state.notes[seat] = isBot ? 'wolf' : 'seer'
+  match.room.call(() => {
+    for (const { seat, isBot } of match.room.players.values()) match.room.state.notes[seat] = isBot ? 'wolf' : 'seer'
+  })
   await match.run(500)
   expect([...seen]).toEqual(['bot', 'wolf'])
 })
@@ -271,7 +273,7 @@ it('the largest view reaches a client, whole and as a patch', async () => {
   const early = await join()
   const texts = Array.from({ length: 7 }, (_, n) => `${n}${'Xж'.repeat(4_400)}`)
   for (const number of [127, 126]) {
-    core().forRules.state.lines = [...texts, ...new Array(29_900).fill(number)]
+    core().forRules.call(() => (core().forRules.state.lines = [...texts, ...new Array(29_900).fill(number)]))
     await lab.run(500)
   }
   const late = await join()

@@ -41,7 +41,7 @@ const slowBuy =
   (opened: Promise<void>): NonNullable<Handlers['buy']> =>
   async (room, player, values) => {
     await opened
-    return buy(room, player, values)
+    return () => buy(room, player, values)
   }
 
 async function open(handlers: Handlers = {}, path = ORDERED, seed = 1) {

@@ -27,10 +27,8 @@ export type Handlers = NonNullable<Rules<Shop>['messages']>
 export const buy: NonNullable<Handlers['buy']> = (room, player, { price }) => {
   const buyer = room.world.buyer.ownedBy(player.seat)
   if (buyer === undefined || buyer.coins < price) throw new NetError('REQUEST_REFUSED', 'You have too few coins.')
-  room.call(() => {
-    buyer.coins -= price
-    player.setAttributes({ purchases: player.attributes.purchases + 1 })
-  })
+  buyer.coins -= price
+  player.setAttributes({ purchases: player.attributes.purchases + 1 })
   return { coins: buyer.coins }
 }
 

@@ -341,7 +341,7 @@ describe('the beginning and the end of a watched match', () => {
     let closed: string | undefined
     const joining = match.watch(5_000)
     const lab = match.lab
-    lab.scheduler.at(lab.scheduler.now() + 1_000, () => match.room?.close('That was it.'))
+    lab.scheduler.at(lab.scheduler.now() + 1_000, () => match.room?.call(() => match.room?.close('That was it.')))
     const spectator = await joining
     expect(match.room).toBeUndefined()
     spectator.onClose(({ code, message }) => {
@@ -364,7 +364,7 @@ describe('the beginning and the end of a watched match', () => {
     late.onClose(({ code }) => ends.push([`late ${code}`, match.lab.scheduler.now()]))
     live.onClose(({ code }) => ends.push([`live ${code}`, match.lab.scheduler.now()]))
     await match.run(1_000)
-    match.room?.close('Over.')
+    match.room?.call(() => match.room?.close('Over.'))
     const endedMs = match.lab.scheduler.now()
     const lastTick = match.tick + 1
     await match.run(1_000)
@@ -402,7 +402,7 @@ describe('the beginning and the end of a watched match', () => {
     await match.start()
     await match.run(3_500)
     const spectator = await match.watch(3_000)
-    match.room?.close('Over.')
+    match.room?.call(() => match.room?.close('Over.'))
     await match.run(500)
     expect(spectator.open).toBe(true)
     match.lab.host.close()

@@ -95,7 +95,7 @@ describe('a teamOnly field', () => {
     const shown = new Set<string>()
     ann.room.onFrame((view) => ann.room.isTeammate(3) && shown.add(`${view.hero.ownedBy(3)?.life}`))
     for (const team of [7, 0, 7, 9]) {
-      room.call(() => (player(3).team = team))
+      match.room.call(() => (player(3).team = team))
       await match.run(300)
     }
     expect([...shown]).toEqual(['30'])
@@ -111,7 +111,7 @@ describe('a teamOnly field', () => {
     isFirst = false
     await bob.leave()
     const next = await match.join()
-    room.call(() => (gone.team = 7))
+    match.room.call(() => (gone.team = 7))
     await match.run(400)
     expect([next.seat, next.room.team, gone.team, ann.room.isTeammate(2)]).toEqual([2, 0, 0, false])
     expect([ann, next].map((one) => one.state('hero').map(({ life }) => life))).toEqual([
@@ -151,7 +151,7 @@ describe('a teamOnly field', () => {
 
   it('is in a recording, with the teams that its steps have read', async () => {
     const { match, player } = await fourPlayers()
-    room.call(() => (player(3).team = 7))
+    match.room.call(() => (player(3).team = 7))
     await match.run(100)
     const replay = new Replay(openJournal(match.recording(), game))
     const helps = new Set<unknown>()
@@ -241,7 +241,9 @@ describe('player.team', () => {
   it.each([-1, 1.5, 2 ** 31, 'red'])('refuses %s', async (team) => {
     const match = testMatch(game, rules)
     await match.join()
-    expect(() => Object.assign(match.room.players.get(1) ?? {}, { team })).toThrow('Use a whole number from 1 to')
+    expect(() => match.room.call(() => Object.assign(match.room.players.get(1) ?? {}, { team }))).toThrow(
+      'Use a whole number from 1 to',
+    )
   })
 
   it('is only a property in a game without a teamOnly field, and the log says so once', () => {

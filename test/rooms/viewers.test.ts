@@ -51,7 +51,7 @@ async function castle(interest: Interest<Castle> | undefined, more: Rules<Castle
 }
 
 const say = (room: Room, entity: Parameters<Room['despawn']>[0], line: string) =>
-  room.call(() => room.sendToViewers(entity, 'said', { line }))
+  room.sendToViewers(entity, 'said', { line })
 
 describe('an entity with an extent', () => {
   it('is seen once a part of its box is within the radius, and until all of it is beyond leaveRadius', {

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import * as fc from 'fast-check'
-import { defineCharacter, defineGame, defineRules, type Player } from 'tickmesh'
+import { defineCharacter, defineGame, defineRules } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { expect, it, vi } from 'vitest'
 import { searchRounds, searchSeed } from '../../scripts/rigs/rounds.ts'

@@ -52,7 +52,7 @@ it('an empty room sleeps, and wakes with all that it had', async () => {
     { roomOptions: { mode: 'calm' } },
   )
   const before = first.room()
-  room().call(() => {
+  before.call(() => {
     before.spawn('coin', { worth: 0, marks: [4, 5] })
     before.world.ground.set(33, 7, 6)
     before.setAttributes({ mayor: 'ann' })

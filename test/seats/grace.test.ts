@@ -35,8 +35,10 @@ it(
   async () => {
     const { match, calls, sit } = cardTable({}, { server: { graceMs: 1_000 } })
     const [ann, bob] = [await sit('ann'), await sit('bob')]
-    match.room.players.get(2).setGrace(5_000)
-    match.room.setGrace('match')
+    match.room.call(() => {
+      match.room.players.get(2).setGrace(5_000)
+      match.room.setGrace('match')
+    })
     await match.run(500)
     for (const client of [ann, bob]) client.disconnect()
     await match.run(600_000)
@@ -52,7 +54,7 @@ it('a change counts from the disconnect, also for a player who is away', LONG, a
   ;(await sit('ann')).disconnect()
   await match.run(30_000)
   expect(calls).toEqual(['join 1'])
-  match.room.players.get(1).setGrace(10_000)
+  match.room.call(() => match.room.players.get(1).setGrace(10_000))
   await match.run(300)
   expect(calls).toEqual(['join 1', 'leave 1'])
 })
@@ -62,7 +64,7 @@ it('a grace period must be a time or "match"', async () => {
   await match.join()
   for (const wrong of [-1, Number.NaN, Number.POSITIVE_INFINITY, '5000', null])
     for (const target of [match.room, match.room.players.get(1)])
-      expect(() => target.setGrace(wrong)).toThrow(/BAD_ARGUMENT.*or 'match'/)
+      expect(() => match.room.call(() => target.setGrace(wrong))).toThrow(/BAD_ARGUMENT.*or 'match'/)
 })
 
 it('a client that vanishes at its welcome gets no long grace period', LONG, async () => {

@@ -36,7 +36,11 @@ function machine() {
       onTestFinished(() => client.leave())
       return server.rooms.get(client.id) ?? expect.unreachable()
     }
-    return { server, room }
+    async function queuePay(data: string | number, options?: { key: string }) {
+      const joined = await room()
+      joined.call(() => joined.effect('pay', data, options))
+    }
+    return { server, room, queuePay }
   }
   return { root, dir, path, backend, events, start }
 }
@@ -51,8 +55,10 @@ describe('a server that stops while its backend is away', () => {
     const first = await start(before === undefined ? {} : { database: before })
     backend.isDown = true
     const room = await first.room()
-    room.effect('pay', 'prize')
-    room.effect('pay', 'old', { key: 'ann' })
+    room.call(() => {
+      room.effect('pay', 'prize')
+      room.effect('pay', 'old', { key: 'ann' })
+    })
     await expect.poll(() => backend.calls.length).toBeGreaterThan(1)
     expect(fs.existsSync(dir)).toBe(false)
     await first.server.close()
@@ -75,9 +81,9 @@ describe('a server that stops while its backend is away', () => {
     const { path, backend, start } = machine()
     const first = await start()
     backend.isDown = true
-    ;(await first.room()).effect('pay', 'old', { key: 'ann' })
+    await first.queuePay('old', { key: 'ann' })
     await first.server.close()
-    ;(await (await start()).room()).effect('pay', 'new', { key: 'ann' })
+    await (await start()).queuePay('new', { key: 'ann' })
     await expect.poll(() => backend.calls.at(-1)?.data, { timeout: 10_000 }).toBe('new')
     backend.isDown = false
     await expect.poll(() => backend.got, { timeout: 10_000 }).toEqual(['new'])
@@ -94,9 +100,9 @@ describe('a server that stops while its backend is away', () => {
 
   it('gives an effect up only if it cannot write the file', { timeout: 60_000 }, async () => {
     const { dir, backend, events, start } = machine()
-    const { server, room } = await start()
+    const { server, queuePay } = await start()
     backend.isDown = true
-    ;(await room()).effect('pay', 1)
+    await queuePay(1)
     fs.writeFileSync(dir, '')
     await server.close()
     expect([events.includes('outbox-file-failed'), events.at(-1)]).toEqual([true, 'effects-given-up'])
@@ -110,8 +116,10 @@ it('the effects of an ended match move into the file with their running calls', 
   const server = await serve(game, { effects: { pay } }, { host: '127.0.0.1', log() {}, matchesDir: dir })
   onTestFinished(() => server.close())
   const room = server.rooms.get((await join(game, server.url, { link: 'websocket' })).id)
-  room?.effect('pay', 1)
-  room?.close()
+  room?.call(() => {
+    room.effect('pay', 1)
+    room.close()
+  })
   await expect.poll(() => open(path).list(), { timeout: 10_000 }).toEqual([expect.stringMatching(/ running$/)])
   answers[0]?.()
   await expect.poll(() => fs.existsSync(path), { timeout: 10_000 }).toBe(false)

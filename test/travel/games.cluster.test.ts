@@ -29,7 +29,7 @@ const closed = (room: { onClose(listener: (reason: CloseReason) => void): unknow
 
 function sendToCave(server: Server): void {
   const room = server.rooms.get('main')
-  room?.travel(playerOf(room), TO_CAVE)
+  room?.call(() => room.travel(playerOf(room), TO_CAVE))
 }
 
 it('a player who came by ticket keeps its identity, and cannot use the way back, too', async () => {
@@ -133,7 +133,9 @@ it('seats of travellers are reserved on another shard, and stay so when the dest
     if (!a.roomsOf(cave).has(`cave-${n}`)) room = `cave-${n}`
   }
   const owner = b.roomsOf(cave).has(room) ? b : c
-  for (const player of square.players.values()) square.travel(player, { game: 'cave', room })
+  square.call(() => {
+    for (const player of square.players.values()) square.travel(player, { game: 'cave', room })
+  })
   await Promise.all(friends.map(closed))
   await soon(() => a.lobby?.room(room)?.players).toBe(2)
   await owner.drain({ timeoutMs: 20_000 })

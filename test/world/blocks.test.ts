@@ -108,7 +108,7 @@ describe('lists, records, texts and grids in a match', () => {
   }, async () => {
     const match = testMatch(painters, { ...painterRules, interest: NEAR }, { network: BAD, record: true })
     const players = [await match.join(), await match.join(), await match.join()]
-    match.room.world.ground.fill(250, 150, 10, 10, 8)
+    match.room.call(() => match.room.world.ground.fill(250, 150, 10, 10, 8))
     const views = players.map(viewOf)
     await wander(match, players, 8)
     const { ground } = match.room.world

@@ -100,7 +100,7 @@ describe('a page, and what the server rewinds to, never show a recycled block', 
     await lab.run(3_000)
     await freeze(lab, 900)
     await lab.run(3_000)
-    room().close()
+    room().call(() => room().close())
     const before = faults.looks.late
     await lab.run(12_000)
     expect(late.open).toBe(false)
@@ -220,9 +220,11 @@ describe('a recording has the right blocks', () => {
     const { replay, faults } = await recorded(async (room, lab) => {
       for (let n = 0; n < 300; n++) {
         await lab.run(85)
-        for (const counter of room.world.counter) countOn(counter, 3)
-        room.despawn([...room.world.counter].filter(({ owner }) => owner === 0)[n % 3])
-        countOn(room.spawn('counter', {}), n)
+        room.call(() => {
+          for (const counter of room.world.counter) countOn(counter, 3)
+          room.despawn([...room.world.counter].filter(({ owner }) => owner === 0)[n % 3])
+          countOn(room.spawn('counter', {}), n)
+        })
       }
     })
     const random = new SeededRandom(1)
@@ -237,9 +239,11 @@ describe('a recording has the right blocks', () => {
   it('if rules fill a table, and a further spawn throws', async () => {
     await recorded(
       async (room, lab) => {
-        while (room.canSpawn('counter')) countOn(room.spawn('counter', {}), 1)
+        room.call(() => {
+          while (room.canSpawn('counter')) countOn(room.spawn('counter', {}), 1)
+        })
         await lab.run(25_000)
-        expect(() => room.spawn('counter', { word: 'late' })).toThrow(/TOO_LARGE/)
+        expect(() => room.call(() => room.spawn('counter', { word: 'late' }))).toThrow(/TOO_LARGE/)
         await lab.run(100)
       },
       { development: false },
@@ -249,14 +253,14 @@ describe('a recording has the right blocks', () => {
   it('if rules try to write to an entity that they have despawned long ago', async () => {
     await recorded(
       async (room, lab) => {
-        const gone = room.spawn('counter', {})
+        const gone = room.call(() => room.spawn('counter', {}))
         await lab.run(100)
-        room.despawn(gone)
+        room.call(() => room.despawn(gone))
         await lab.run(100)
-        expect(() => Object.assign(gone, { last: [4, 5, 6] })).toThrow(/READ_ONLY/)
+        expect(() => room.call(() => Object.assign(gone, { last: [4, 5, 6] }))).toThrow(/READ_ONLY/)
         // The keyframe after 10 s has the snapshots from before and after the next entity has taken that row.
         await lab.runUntil(() => room.tick > 580, 10_000)
-        room.spawn('counter', {})
+        room.call(() => room.spawn('counter', {}))
         await lab.run(1_000)
       },
       { development: false },

@@ -75,12 +75,7 @@ describe.each(MODES)('in $mode', ({ development }) => {
       rock.size = 1
     })
     expect(toPlain(room.call(() => Object.assign(rock, saved)))).toEqual(all)
-    expect(() =>
-      Object.assign(
-        room.call(() => room.spawn('rock')),
-        saved,
-      ),
-    ).toThrow('leave out `id`')
+    expect(() => room.call(() => Object.assign(room.spawn('rock'), saved))).toThrow('leave out `id`')
     expect(() => room.call(() => room.despawn({ ...rock }))).toThrow('a copy of an entity')
   })
 

@@ -71,8 +71,9 @@ async function endsSeen({ stalled, stallMs, owner, isClockFirst, hasMotion, aske
   const links = [1, 2, 3].map(() => new FrozenLink(false))
   for (const { tap } of links) await lab.join({ path: { rttMs: 50 }, displayHz: 0, tapClient: tap })
   await lab.run(600)
-  const { world, tick } = lab.host.rooms.get('main')
-  world.clock.at(0).left = 0.25
+  const room = lab.host.rooms.get('main')
+  const { world, tick } = room
+  room.call(() => (world.clock.at(0).left = 0.25))
   endTick = tick + 5
   await lab.run(50)
   for (const seat of stalled) links[seat - 1].freeze()

@@ -61,7 +61,7 @@ describe("a timer's end", () => {
 
   it('waits in an idle room for rules that ask later, and is true for all of them in that tick', LONG, async () => {
     const { lab, room, hero } = await play()
-    hero.reload = 0.1
+    room.call(() => (hero.reload = 0.1))
     await lab.run(8_000)
     expect([hero.refills, room.stats.isResting]).toEqual([1, true])
     expect([ranOut(hero, 'reload'), ranOut(hero, 'reload')]).toEqual([true, true])
@@ -70,10 +70,10 @@ describe("a timer's end", () => {
   })
 
   it.each([0, 5])('is over when the timer is set to %d', LONG, async (seconds) => {
-    const { lab, hero } = await play()
-    Object.assign(hero, { reload: 0.1, stun: 0.5 })
+    const { lab, room, hero } = await play()
+    room.call(() => Object.assign(hero, { reload: 0.1, stun: 0.5 }))
     await lab.run(300)
-    hero.reload = seconds
+    room.call(() => (hero.reload = seconds))
     await lab.run(500)
     expect([hero.refills, ranOut(hero, 'reload')]).toEqual([0, false])
   })
@@ -87,14 +87,14 @@ describe("a timer's end", () => {
         if (throws-- > 0) throw new Error('a bug')
       }
     }
-    const { lab, hero } = await play({ onTick }, false)
+    const { lab, room, hero } = await play({ onTick }, false)
     room.call(() => (hero.reload = 0.1))
     await lab.run(1_500)
     expect([throws, hero.byRules, hero.refills]).toEqual([-1, 1, 1])
   })
 
   it('changes no memory if no code asks for it', async () => {
-    const { lab, hero } = await play()
+    const { lab, room, hero } = await play()
     const { world } = lab.host.runner.roomNamed('main').match.sim
     const stored = () => world.ints[world.byName.hero.type.timers.columns.get('stun').offset]
     room.call(() => (hero.stun = 0.2))
@@ -104,8 +104,8 @@ describe("a timer's end", () => {
   })
 
   it('is not seen again when the low bits of its tick come round', LONG, async () => {
-    const { lab, hero } = await play({ rests: false })
-    hero.reload = 0.1
+    const { lab, room, hero } = await play({ rests: false })
+    room.call(() => (hero.reload = 0.1))
     await lab.run(300)
     const { match, time } = lab.host.runner.roomNamed('main')
     const { tick } = match
@@ -140,8 +140,9 @@ describe("a timer's end", () => {
     await lab.join({ path: { rttMs: 50 }, displayHz: 0, tapClient: uplink.tap })
     await lab.join({ path: { rttMs: 50 }, displayHz: 0 })
     await lab.run(600)
-    const { world, tick } = lab.host.rooms.get('main')
-    world.clock.at(0).left = 0.25
+    const room = lab.host.rooms.get('main')
+    const { world, tick } = room
+    room.call(() => (world.clock.at(0).left = 0.25))
     uplink.freeze()
     await lab.run(350)
     expect([...world.hero].map(({ ends }) => ends)).toEqual([0, 1])
@@ -158,7 +159,7 @@ describe("a timer's end", () => {
       const match = testMatch(gunGame(), rules, { database })
       const ann = await match.join({ auth: 'ann' })
       await match.run(100)
-      Object.assign(match.room.world.hero.at(0), values)
+      match.room.call(() => Object.assign(match.room.world.hero.at(0), values))
       await match.run(ms)
       const saved = { ...character.of(match.room.players.get(ann.seat)) }
       await ann.leave()

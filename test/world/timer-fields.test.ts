@@ -101,7 +101,7 @@ describe('a timer field', () => {
   })
 
   it.each([31, Number.POSITIVE_INFINITY, -1, Number.NaN])('refuses %d, also in production', async (seconds) => {
-    for (const { lab, hero } of [fuses(), fuses({ development: false })]) {
+    for (const { lab, room, hero } of [fuses(), fuses({ development: false })]) {
       await lab.join({ path: PATH, displayHz: 0 })
       await lab.run(200)
       room().call(() => (hero().fuse = 5))
@@ -133,7 +133,7 @@ describe('a timer field', () => {
   })
 
   it('pauses while its entity is asleep', async () => {
-    const { lab, hero, seen } = fuses()
+    const { lab, room, hero, seen } = fuses()
     const shown = endsShownTo(await lab.join({ path: PATH }), 'tick')
     await lab.run(200)
     room().call(() => Object.assign(hero(), { fuse: 1, asleep: true, own: 1 }))
@@ -176,10 +176,10 @@ describe('a timer field', () => {
       const motion = (hero) => {
         hero.x += hero.fuse > 10 ? 0.25 : 0.5
       }
-      const { lab, hero } = fuses({ hero: { motion, step: undefined } })
+      const { lab, room, hero } = fuses({ hero: { motion, step: undefined } })
       const ann = await lab.join({ path: PATH, displayHz: 0 })
       await lab.run(200)
-      hero().fuse = seconds
+      room().call(() => (hero().fuse = seconds))
       await lab.run(1_000)
       const before = ann.stats.bytesIn
       await lab.run(2_000)
@@ -195,7 +195,7 @@ describe('a screen', () => {
     ['no interest', {}],
     ['interest', { rules: { interest } }],
   ])('reads a timer at the time at which its entity is drawn: %s', LONG, async (_, options) => {
-    const { lab, seen, hero, errors } = fuses(options)
+    const { lab, room, seen, hero, errors } = fuses(options)
     const [ann, bob] = [await lab.join({ path: PATH }), await lab.join({ path: PATH })]
     const spectator = await lab.join({ path: PATH, spectateMs: 0 })
     const shown = [endsShownTo(ann, 'tick'), endsShownTo(bob, 'viewTick'), endsShownTo(spectator, 'viewTick')]
@@ -207,7 +207,7 @@ describe('a screen', () => {
       rivals += view.hero.ownedBy(1)?.own ?? 0
     })
     await lab.run(600)
-    hero().own = 5
+    room().call(() => (hero().own = 5))
     ann.press('light')
     await lab.run(2_600)
     for (const ends of shown) expectAllNear(ends, seen[0] - 1)
@@ -225,8 +225,10 @@ describe('a screen', () => {
     const shown = [endsShownTo(bob, 'tick', 1 / RATE), endsShownTo(eve, 'viewTick', 1 / RATE)]
     await lab.run(600)
     const players = room().players
-    players.get(2).watch(players.get(1), { msAgo: 300, forMs: 9_000 })
-    players.get(3).watch(players.get(2), { msAgo: 300, forMs: 9_000 })
+    room().call(() => {
+      players.get(2).watch(players.get(1), { msAgo: 300, forMs: 9_000 })
+      players.get(3).watch(players.get(2), { msAgo: 300, forMs: 9_000 })
+    })
     await lab.run(300)
     ann.press('light')
     await lab.run(3_000)
@@ -260,7 +262,7 @@ describe('a screen', () => {
     await lab.join({ path: PATH, displayHz: 0 })
     const bob = await lab.join({ path: PATH, tapServer: link.tap })
     await lab.run(600)
-    hero().fuse = seconds
+    room().call(() => (hero().fuse = seconds))
     const endTick = room().tick + seconds * RATE
     await lab.run(600)
     const errors: number[] = []
@@ -355,15 +357,15 @@ describe('with late inputs, the step and the rules each see one end of a timer',
     const step = (hero, _input, ctx) => void (ranOut(hero, 'fuse') && ctx.command('burst', {}))
     const commands = { burst: (room) => void seenByCommand.push(ranOut(room.world.hero.at(0), 'fuse')) }
     const definition = { commands: { burst: {} } }
-    const { lab, hero } = fuses({ hero: { motion, step }, definition, rules: { rests: false, commands } })
+    const { lab, room, hero } = fuses({ hero: { motion, step }, definition, rules: { rests: false, commands } })
     const uplink = new FrozenLink(false)
     await lab.join({ path: PATH, displayHz: 0, tapClient: uplink.tap })
     await lab.run(600)
-    room.call(() => (hero().fuse = 0.4))
+    room().call(() => (hero().fuse = 0.4))
     uplink.freeze()
     await lab.run(600)
     // A push makes the guesses final.
-    room.call(() => (hero().x += 100))
+    room().call(() => (hero().x += 100))
     uplink.thaw()
     await lab.run(500)
     expect(seenByCommand).toEqual([true])
@@ -441,7 +443,7 @@ describe('the steps and the rules each see one end of a timer', LONG, () => {
     const room = () => cluster.owner.server.host.runner.roomNamed('main').forRules
     await cluster.join()
     await cluster.run(1_500)
-    Object.assign(room().world.bomb.at(0), { ownFuse: 1, otherFuse: 1, gameFuse: 1 })
+    room().call(() => Object.assign(room().world.bomb.at(0), { ownFuse: 1, otherFuse: 1, gameFuse: 1 }))
     endTick = room().tick + RATE
     return { cluster, ends: () => Object.keys(counts).map((reader) => room().world.bomb.at(0)[reader]) }
   }
@@ -514,7 +516,7 @@ describe('the steps and the rules each see one end of a timer', LONG, () => {
     [1, 6],
   ])('if inputs stall from %d to %d ticks after a freeze ends', LONG, async (from, to) => {
     const match = await stalling(1)
-    match.hero().fuse = 1
+    match.room().call(() => (match.hero().fuse = 1))
     const backTick = match.freeze('step')
     await match.runTo(backTick + from)
     match.uplink.freeze()
@@ -524,7 +526,7 @@ describe('the steps and the rules each see one end of a timer', LONG, () => {
 
   it('if the room migrates after a freeze, while guesses still skip the step', LONG, async () => {
     const match = await stalling(1)
-    match.hero().fuse = 1
+    match.room().call(() => (match.hero().fuse = 1))
     const backTick = match.freeze('step')
     await match.runTo(backTick - 6)
     match.uplink.freeze()
@@ -537,7 +539,7 @@ describe('the steps and the rules each see one end of a timer', LONG, () => {
 
   it('if the room migrates after a late step has seen it, while guesses skip the step again', LONG, async () => {
     const match = await stalling(1)
-    match.hero().fuse = 0.4
+    match.room().call(() => (match.hero().fuse = 0.4))
     match.uplink.freeze()
     await match.runTo(match.room().tick + 20)
     expect(match.hero().ends).toBe(0)
@@ -553,7 +555,7 @@ describe('the steps and the rules each see one end of a timer', LONG, () => {
 
   it('if guesses skip the end, and the late step throws', LONG, async () => {
     const match = await stalling(1)
-    match.hero().fuse = 0.4
+    match.room().call(() => (match.hero().fuse = 0.4))
     match.uplink.freeze()
     await match.runTo(match.room().tick + 10)
     expect(match.hero().ends).toBe(0)
@@ -580,11 +582,11 @@ describe('the steps and the rules each see one end of a timer', LONG, () => {
     const { lab, room, seen } = fuses({ hero: { step }, rules: { rests: false } })
     await lab.join({ path: PATH, displayHz: 0 })
     await lab.run(200)
-    const sleeper = room().spawn('hero', { fuse: 0.25 })
+    const sleeper = room().call(() => room().spawn('hero', { fuse: 0.25 }))
     sleepTick = room().tick + 5 + ticks
     await lab.run(500)
     expect(sleeper.asleep).toBe(true)
-    sleeper.asleep = false
+    room().call(() => (sleeper.asleep = false))
     await lab.run(300)
     expect([sleeper.ends, seen.length]).toEqual([1, 1])
   })
@@ -596,9 +598,9 @@ describe('a timer runs out once, at its time', LONG, () => {
     const [town, cave] = [fuses({ rules: saving }), fuses({ rules: saving, definition: { id: 'cave', tickRate: 50 } })]
     const match = testMatch(town.game, town.rules, { games: [{ game: cave.game, rules: cave.rules }] })
     const ann = await match.join()
-    match.room.world.hero.at(0).fuse = 2
+    match.room.call(() => (match.room.world.hero.at(0).fuse = 2))
     await match.run(1_000)
-    match.room.travel(match.room.players.get(ann.seat), { game: 'cave', room: 'deep' })
+    match.room.call(() => match.room.travel(match.room.players.get(ann.seat), { game: 'cave', room: 'deep' }))
     await match.until(() => ann.roomId === 'deep', 2_000)
     const hero = match.roomOf(cave.game, 'deep').world.hero.at(0)
     expect(Math.abs(hero.fuse - 0.8)).toBeLessThan(0.25)
@@ -618,7 +620,7 @@ describe('a timer runs out once, at its time', LONG, () => {
     const match = testMatch(game, rules, { network: { rttMs: 0 } })
     const ann = await match.join()
     const hero = match.room.world.hero.at(0)
-    hero.fuse = 0.5
+    match.room.call(() => (hero.fuse = 0.5))
     await match.until(() => Math.round(hero.fuse * RATE) === Math.max(0, 1 - ticks), 1_000)
     ann.send('pause')
     await match.run(1_000)
@@ -639,7 +641,9 @@ describe('a timer runs out once, at its time', LONG, () => {
     const match = testMatch(game, rules, { bots: defineBots(game, { fill: 2, direct, play }) })
     await match.join()
     await match.run(1_000)
-    for (const hero of match.room.world.hero) hero.fuse = 2
+    match.room.call(() => {
+      for (const hero of match.room.world.hero) hero.fuse = 2
+    })
     await match.run(3_000)
     for (const ends of [own, rivals]) {
       expect(ends.length).toBeGreaterThan(5)
@@ -682,7 +686,7 @@ describe('a timer runs out once, at its time', LONG, () => {
     await lab.join({ path: PATH, displayHz: 0 })
     await lab.run(1_000)
     const room = lab.host.rooms.get('main')
-    const spawned = room.spawn('bomb', { ...values(room), fuse: 2 })
+    const spawned = room.call(() => room.spawn('bomb', { ...values(room), fuse: 2 }))
     const ends: number[] = []
     ann.onFrame((view, { tick }) => {
       for (const { fuse } of view.bomb) if (fuse > 0.1 && fuse < 1.2) ends.push(tick + fuse * RATE)

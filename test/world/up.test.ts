@@ -92,7 +92,8 @@ it.each([
 })
 
 it('a place index follows an entity that moves on the ground', async () => {
-  const { coin } = (await play('y')).match.room.world
+  const { room } = (await play('y')).match
+  const { coin } = room.world
   const found: number[] = []
   coin.within(0, 100, 4, ({ x }) => found.push(x))
   room.call(() => (coin.at(1).z = 100))

@@ -69,7 +69,7 @@ it.each([
     await match.run(500)
     const seen = Array.from({ length: 20 }, (_, x) => x).filter((x) => x % 10 > 0)
     for (const x of [...seen, 93, 98])
-      match.room.spawn('mine', { x, words: `Mine number ${x} says: ${x ** 7}.`.repeat(4) })
+      match.room.call(() => match.room.spawn('mine', { x, words: `Mine number ${x} says: ${x ** 7}.`.repeat(4) }))
     const got = new Set()
     for (let n = 0; n < 60; n++) {
       await match.run(15)
