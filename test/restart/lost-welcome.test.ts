@@ -213,6 +213,20 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
     expect([await lookOf(den, joining), greetings, den.calls]).toEqual([{ gold: 97 }, 1, ['join']])
   })
 
+  it.each([
+    ['with', {}],
+    ['without', { character: undefined }],
+  ])('pays once if its first onJoin still waits, %s characters', async (_, rules) => {
+    const den = table((room, _player, wait) => wait().then(() => () => room.effect('deposit', 3)), { rules })
+    void hello(den, (link) => den.links.push(link) && link)
+    await den.untilWaiting()
+    await den.disconnect()
+    await den.rig.run(300)
+    const again = hello(den)
+    await den.rig.run(300)
+    expect([(await den.finish(again)).open, den.booked(), den.calls]).toEqual([true, [3], ['join', 'join']])
+  })
+
   describe('resumes that seat', () => {
     it.each(['crash', 'deploy'])('after a %s', async (fault) => {
       const den = table(fee)
@@ -225,20 +239,6 @@ describe('a join whose secret leads to no seat', { tags: ['long'] }, () => {
       const den = table(fee)
       await den.finish(den.join(lost(how), { retryMs: 0, timeoutMs: 500 }))
       expect([await lookOf(den, den.join()), den.calls]).toEqual([{ gold: 97 }, ['join']])
-    })
-
-    it.each([
-      ['with', {}],
-      ['without', { character: undefined }],
-    ])('while onJoin still waits, %s characters', async (_, rules) => {
-      const den = table((room, _player, wait) => wait().then(() => () => room.effect('deposit', 3)), { rules })
-      void hello(den, (link) => den.links.push(link) && link)
-      await den.untilWaiting()
-      await den.disconnect()
-      await den.rig.run(300)
-      const again = hello(den)
-      await den.rig.run(300)
-      expect([(await den.finish(again)).open, den.booked(), den.calls]).toEqual([true, [3], ['join']])
     })
 
     it('with its ticket, which lets no second connection in', async () => {

@@ -7,6 +7,7 @@ import { expect, it } from 'vitest'
 import { keepPast, pastOf } from '../../server/src/features/console/replay-buffer-controller.ts'
 import type { ReplayClip } from '../../server/src/features/console/replay-clip.ts'
 import { deliver } from '../../server/src/features/deliveries/deliver.ts'
+import { WORLD_SAVE_AFTER_MS } from '../../server/src/features/saves/save-session.ts'
 import { readWorld } from '../../server/src/features/worlds/stored-world.ts'
 import { ROSTER } from '../../server/src/room/api/ranked-reserved-names.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
@@ -160,7 +161,8 @@ it('all features work after the room was idle, has migrated and has failed over,
 }, async () => {
   const match = await openMatch()
   const { cluster, core } = match
-  await cluster.run(8_000)
+  // The world's save comes first.
+  await cluster.run(WORLD_SAVE_AFTER_MS + 8_000)
   expect(core().lifecycle.idle).toMatchObject({ isOn: true, awakeBecause: '' })
   const cases = []
   for (const use of Object.values(FEATURES)) cases.push(await use(match))

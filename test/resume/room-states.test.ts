@@ -209,10 +209,12 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
 async function goOn(way: keyof typeof WAYS, give: Case, game = WAYS[way].game, changes = {}) {
   const state = defineState({ initial: () => ({ notes: [], turns: {} }) })
   const first = { game: yardGame({ hasState: true }), rules: { state } }
+  // A save would move the effect into the outbox.
+  const saving = give === CASES.EFFECTS && way !== 'waking' ? { lasting: false, character: undefined } : {}
   const yard =
     give === CASES.PRIVATE_STATE
       ? new ResumeRig(yardGame({ build: way === 'upgrade' ? 'two' : 'one', hasState: true }), first.rules, first)
-      : new ResumeRig(game, changes)
+      : new ResumeRig(game, { ...saving, ...changes }, { game: yardGame(), rules: saving })
   await yard.join('ann')
   const check = await give(yard)
   yard.rig.run(100)

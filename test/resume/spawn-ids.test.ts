@@ -30,6 +30,8 @@ const rules = {
   onJoin: (room, { seat }) => void room.spawn('farmer', { owner: seat }),
   timers: { rot() {}, sow: (room) => void Object.assign(room.world.farmer.at(0), { sows: true }) },
   effects: { report: () => new Promise<void>(() => {}) },
+  // An effect without an answer would move into the outbox, and never come back to the room.
+  answers: { report() {} },
 }
 
 /** A new player plants a tree, which is then felled. Returns its id on the server, and as the page predicted it. */
@@ -123,7 +125,7 @@ describe('after 16,384 ticks, a step', () => {
 
   it.each([
     ['a timer', (room, id) => room.schedule('rot', 2 * ROUND_MS, { trees: [id] })],
-    ['an effect', (room, id) => room.effect('report', id)],
+    ['an effect that answers', (room, id) => room.effect('report', id)],
     ["a key of the room's attributes", (room, id) => room.setAttributes({ trees: { [id]: true } })],
     ["a player's attribute", (room, tree) => room.players.get(1).setAttributes({ tree })],
     ['a field', (room, last) => Object.assign(room.world.farmer.at(0), { last })],

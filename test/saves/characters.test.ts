@@ -81,7 +81,7 @@ it('a change that cannot be saved whole changes no character', async () => {
   expect([hero.of(ann.player), hero.of(bob.player)]).toEqual([hero.definition.initial, hero.definition.initial])
 })
 
-it('what a change takes out of a character is ordinary data afterwards, and what it puts in is copied', async () => {
+it('what a change takes out of a character can only be read afterwards, and what it puts in is copied', async () => {
   const { room, ann, bob } = await market()
   const sword = { wear: 0, gems: ['ruby'] }
   let taken = sword
@@ -95,8 +95,8 @@ it('what a change takes out of a character is ordinary data afterwards, and what
       expect([structuredClone(a), inspect(a.bag)]).toEqual([a, inspect([{ wear: 1, gems: ['ruby'] }])])
     }),
   )
-  taken.wear = 5
-  room.call(() => hero.change(bob.player, ({ bag }) => bag.push(taken)))
+  expect(() => room.call(() => (taken.wear = 5))).toThrow('after its `change` had ended')
+  room.call(() => hero.change(bob.player, ({ bag }) => bag.push({ ...taken, wear: 5 })))
   expect([hero.of(ann.player).bag, hero.of(bob.player).bag]).toEqual([
     [{ wear: 1, gems: ['ruby'] }],
     [

@@ -102,7 +102,9 @@ it('a save has the world of the tick in which it began, and a stop replaces it a
   const room = await open()
   room.time.handle.markActive()
   const putGold = (gold: number) => {
-    for (const chest of chests()) chest.gold = gold
+    room.forRules.call(() => {
+      for (const chest of chests()) chest.gold = gold
+    })
   }
   const beginSave = async () => {
     room.forRules.save().catch(() => {})

@@ -50,7 +50,8 @@ it('erasing an account reaches its saved seats, also in earlier states and a res
   }
   const first = await start({})
   const [, , kicked] = await Promise.all(['Annabel', 'Zebediah', 'Kicked'].map(first.enter))
-  first.server.rooms.get('table').kick(kicked)
+  const table = first.server.rooms.get('table')
+  table.call(() => table.kick(kicked))
   await vi.waitFor(() => expect(left).toHaveLength(1))
   await first.server.close()
 
