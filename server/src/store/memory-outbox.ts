@@ -265,8 +265,8 @@ export class MemoryOutbox {
     if (row.answer !== undefined && !isDropped) return
     if (owner !== undefined && answer !== undefined && row.answer === undefined)
       Object.assign(row, { state: 'answered', answer })
-    else if ((key !== undefined && row.isTransient !== true) || isDropped)
-      Object.assign(row, { state: 'finished', answer: undefined })
-    else this.#rows.delete(id)
+    else Object.assign(row, { state: 'finished', answer: undefined })
+    const isRemembered = isDropped || (key !== undefined && row.isTransient !== true)
+    if (row.state === 'finished' && !isRemembered) this.#rows.delete(id)
   }
 }
