@@ -42,11 +42,11 @@ const readPacked = readerOf(
 export class FallbackSave implements StateOwner {
   readonly state = FALLBACK
   readonly #table = new ReplicatedTable(FALLBACK)
-  readonly #ticks: { readonly saved: number }
+  readonly #ticks: { readonly confirmed: number }
   /** A save of this tick makes the fallback useless. */
   #tick = 0
 
-  constructor(ticks: { readonly saved: number }) {
+  constructor(ticks: { readonly confirmed: number }) {
     this.#ticks = ticks
   }
 
@@ -68,7 +68,7 @@ export class FallbackSave implements StateOwner {
   }
 
   note(notes: StateNote[], which: 'all' | 'changes'): void {
-    if (which === 'changes' && this.#table.size > 0 && this.#ticks.saved >= this.#tick) this.#clear()
+    if (which === 'changes' && this.#table.size > 0 && this.#ticks.confirmed >= this.#tick) this.#clear()
     this.#table.note(notes, which)
   }
 

@@ -259,7 +259,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         'Let the match end.',
       )
     }
-    this.run.inherit(stateTables, contentOf)
+    this.run.inherit(stateTables, contentOf, match.tick)
     this.characters?.restore(this.#parts.players, rows, characters)
     // The world may have woken before its server had a region, and may never sleep again.
     if (match.tick > 0 && this.#world !== undefined && this.#region !== undefined)
@@ -324,7 +324,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   /** Returns a save of the last record, unless the database has that tick. */
   #prepareFallback(): PreparedSave | undefined {
     const save = saveOfLastRecord(this.#parts, this.head)
-    return save !== undefined && save.tick > this.run.ticks.saved ? save : undefined
+    return save !== undefined && save.tick > this.run.ticks.confirmed ? save : undefined
   }
 
   #keepFallback(save: PreparedSave | undefined): void {

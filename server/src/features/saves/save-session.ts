@@ -40,6 +40,7 @@
 import { NetError } from '@tickmesh/shared'
 import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
+import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Wanted } from '../../store/store-api.ts'
@@ -343,6 +344,7 @@ export class SaveSession implements SaveStatus {
 
   #savedUpTo(tick: number): void {
     this.ticks.saved = tick
+    this.ticks.isAssumed = false
     this.#isRunNoted = false
   }
 
@@ -415,7 +417,7 @@ export class SaveSession implements SaveStatus {
 
   /** The tick of the newest save that may reach the database. */
   get #sentTick(): number {
-    return this.#pending?.isPacked === true ? this.#pending.tick : this.ticks.saved
+    return this.#pending?.isPacked === true ? this.#pending.tick : this.ticks.confirmed
   }
 
   #revertTo({ tick, stateTables, contents }: PreparedSave): void {
@@ -473,8 +475,8 @@ export class SaveSession implements SaveStatus {
     this.room.onNews()
   }
 
-  /** Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. */
-  inherit(stateTables: Rows, contentOf: (key: string) => Content): void {
+  /** Continues the save session of another shard, with a save that writes everything. `contentOf` may throw. A room passes its `tick`. */
+  inherit(stateTables: Rows, contentOf: (key: string) => Content, tick?: number): void {
     const [run] = stateTables.rowsOf(RUN)
     if (run === undefined) return
     this.#saves = run.saves ?? knownSavesOf(run).length
@@ -488,7 +490,8 @@ export class SaveSession implements SaveStatus {
     this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = knownSavesOf(run)
-    this.ticks.saved = savedTickOf(stateTables) ?? 0
+    this.ticks.isAssumed = tick !== undefined && run.savedTick === undefined && !hasEnded(stateTables)
+    this.ticks.saved = (this.ticks.isAssumed ? (run.acceptedTick ?? tick) : savedTickOf(stateTables)) ?? 0
     this.state = 'inherited'
     this.#dueMs = Number.NEGATIVE_INFINITY
   }
@@ -512,7 +515,7 @@ export class SaveSession implements SaveStatus {
       savedFields: room.savedFields,
       saves: this.#saves,
       acceptedTick: savedTick,
-      savedTick,
+      savedTick: ticks.isAssumed ? undefined : savedTick,
     })
   }
 

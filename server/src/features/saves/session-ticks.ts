@@ -16,8 +16,18 @@ export function savedTickOf(copy: Rows): number | undefined {
 export class SessionTicks implements RoomFeature {
   /** The tick of the last confirmed save, or at which the room began. `ALL_TICKS` after the last save. */
   saved = 0
+  /**
+   * True until the first save of a match that 0.7.0 or earlier has stored. Its copy names no saved tick, and that release
+   * has let the effects of all its ticks out. So `saved` is the copy's tick.
+   */
+  isAssumed = false
   reverted: number | undefined
   #resumedTick = 0
+
+  /** The database is known to have this tick. */
+  get confirmed(): number {
+    return this.isAssumed ? 0 : this.saved
+  }
 
   continued(tick: number): void {
     this.#resumedTick = tick
