@@ -1,5 +1,5 @@
 /**
- * Checks the two walks through the code in ARCHITECTURE.md. Each row of their tables links to one file and names the
+ * Checks the walks through the code in ARCHITECTURE.md. Each row of their tables links to one file and names the
  * functions by which the story runs there: `Class.method` is written as `method`.
  */
 import { parseAst } from 'vite'
@@ -9,6 +9,8 @@ const PAGE = 'ARCHITECTURE.md'
 /** The tables, by the start of their heading, and how many files a newcomer may have to read for each. */
 const walks = [
   { heading: '## An input', maxFiles: 12 },
+  { heading: '## A trade', maxFiles: 10 },
+  { heading: '## A delivery', maxFiles: 10 },
   { heading: '## A shard dies', maxFiles: 15 },
 ]
 const functionTypes = new Set(['FunctionExpression', 'ArrowFunctionExpression'])

@@ -24,6 +24,7 @@ const SHARED: Readonly<Record<string, RegExp>> = {
   'accounts.history': /^characterEdits\.history$/,
   'accounts.change': /^(characterEdits|testMatch)\.change$/,
   'accounts.deliver': /^testMatch\.deliver$/,
+  'accounts.deliveries': /^deliveryAdmin\.deliveries$/,
   'accounts.goBack': /^characterEdits\.goBack$/,
   lobby: /^useLobby$/,
   useRoom: /^useRooms$/,

@@ -10,7 +10,7 @@ import { defaultOf, fieldLike, itemOf, resetInputs, valueInput } from './value-i
 /**
  * @typedef {{ path: string[], from?: unknown, to?: unknown, add?: unknown, remove?: unknown }} Change
  * @typedef {{ serial: number, atMs: number, cause: string, differences: Change[], edit?: { by: string, changes: string } }} Save
- * @typedef {{ differences: Change[], isRepeated: boolean }} Result
+ * @typedef {{ differences: Change[], isRepeated: boolean, warnings?: string[] }} Result
  * @typedef {{ account: string, character: string }} Whose
  * @typedef {import('./value-input.js').Field} Field
  * @typedef {{ data: unknown, problem?: string, saves: Save[], fields?: Field['parts'] }} History
@@ -118,16 +118,15 @@ function editor({ account, character }) {
     if (editing === own) editing = undefined
     redraw()
   }
-  const submit = async (/** @type {Record<string, string>} */ { force }) => {
+  const submit = async () => {
     const { key, value } = mode
     const change = { path, [key]: key === 'remove' ? JSON.parse(String(value)) : value, ...(key === 'to' && { from }) }
-    const args = { account, character, id, changes: [change], strict: true, force: force !== undefined }
+    const args = { account, character, id, changes: [change] }
     if (await confirmed('character.change', args, 'Change this character?', 'Change')) close()
   }
   const options = own.modes.map((one) => html`<option ?selected=${one === mode}>${one.label}</option>`)
   const fields = html`<label>${text(path.join('.'))} <select id="edit-mode" @change=${choose}>${options}</select></label>
-    ${valueInput('value', mode.field, mode, 'value')}
-    <label><input type="checkbox" name="force" /> force</label>${button('Cancel', close)}`
+    ${valueInput('value', mode.field, mode, 'value')}${button('Cancel', close)}`
   return form('Preview', fields, submit, { needs: 'change' })
 }
 
@@ -150,8 +149,9 @@ async function confirmed(action, args, question, yes) {
     return false
   }
   const notice = action === 'character.goBack' ? html`<p>${LEAVES}</p>` : nothing
-  if (!result.isRepeated && !(await ask(html`<p>${question}</p>${list(result.differences)}${notice}`, yes)))
-    return false
+  const warnings = (result.warnings ?? []).map((one) => html`<p class="warn">Is this a typo? ${text(one)}.</p>`)
+  const preview = html`<p>${question}</p>${list(result.differences)}${warnings}${notice}`
+  if (!result.isRepeated && !(await ask(preview, warnings.length > 0 ? `${yes} anyway` : yes))) return false
   // A repeated request learns whether the first is applied, pending or refused.
   result = await act(action, args)
   if (result !== undefined)

@@ -13,6 +13,7 @@ import { noDatabase, recordTable } from './record.js'
 /** @typedef {import('../src/database/accounts.ts').Accounts} Accounts */
 /** @typedef {import('../src/operations/dashboard/search-actions.ts').SearchPage} SearchPage */
 /** @typedef {Awaited<ReturnType<Accounts['get']>>} Account */
+/** @typedef {NonNullable<Account['deliveries']>[number]} Delivery */
 
 /** `#/players//TEXT` is the address of a search. */
 let search = { text: '', skip: 0 }
@@ -73,7 +74,7 @@ function accountView(account) {
   /** @type {Account | undefined} */
   const data = watch('account.get', { account }, 3_000)
   if (!data) return LOADING
-  const { names = [], scores, logins, rooms, ban, characters } = data
+  const { names = [], scores, logins, rooms, ban, characters, deliveries = [] } = data
   const allNames = [...new Set([...names, ...scores.map(({ name }) => name)])].filter((name) => name !== '')
   rememberName(account, allNames[0] ?? '')
   if (audit.account !== account) audit = { account, skip: 0 }
@@ -102,9 +103,28 @@ function accountView(account) {
     panel('Account', html`${about}${buttons}`, { note: isEmpty ? 'Nothing is saved about this account.' : '' }),
     panel('Ban', ban ? html`<p class="bad">Banned ${banText(ban)}</p>${unbanButton(ban)}` : banForm(account, !isEmpty)),
     panel('Scores', table(['Leaderboard', 'Score', ''], scoreRows, { id: 'scores' }), { wide: true }),
+    deliveries.length > 0 ? deliveriesPanel(deliveries) : nothing,
     characters.map(({ name }) => characterPanels(account, name)),
     panel('Audit log', recordTable(audit, turnAudit), { wide: true }),
   ]
+}
+
+/** @param {readonly Delivery[]} deliveries */
+function deliveriesPanel(deliveries) {
+  const rows = deliveries.map((one) => [
+    html`${text(one.id)}`,
+    html`${text(one.handler ?? 'edit')} <span class="mono">${text(JSON.stringify(one.data))}</span>`,
+    html`${one.state} ${text(one.problem ?? '')}`,
+    date(Date.now() - one.ageMs),
+    button('Drop', () => dropDelivery(one), { needs: 'change', danger: true }),
+  ])
+  return panel('Deliveries', table(['Id', 'Content', 'State', 'Sent', ''], rows, { id: 'deliveries' }), { wide: true })
+}
+
+/** @param {Delivery} delivery */
+async function dropDelivery({ account, id }) {
+  if (!(await ask(html`Drop the delivery ${text(id)}? ${who(account)} will never get it.`, 'Drop'))) return
+  if ((await act('delivery.drop', { account, id })) !== undefined) report('Dropped.', 'good')
 }
 
 /** @param {string} account */

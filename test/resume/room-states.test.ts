@@ -3,6 +3,8 @@ import { packOrphanedData } from '@tickmesh/shared/internal'
 import { defineState, SeededRandom } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
+import { idOfEdit } from '../../server/src/features/deliveries/delivery-ids.ts'
+import { packEdit } from '../../server/src/features/deliveries/pending-edit.ts'
 import { ReplicaStateTables } from '../../server/src/room/backup/replica-state-tables.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import { PlayerTeams } from '../../server/src/room/players/player-team.ts'
@@ -148,6 +150,29 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
     // After a sleep, the database has it instead.
     return (isKept) =>
       expect(yard.core.core.states.notes('session').some(([kind]) => kind === 'owned-effect')).toBe(isKept)
+  },
+  async SETTLED_DELIVERIES(yard) {
+    const { player } = await yard.join('bob')
+    const [owner, ask] = ['player:main:bob', yard.store.ask.bind(yard.store)]
+    const data = JSON.stringify(packEdit('a', 0, [{ path: 'title', to: 'Sir' }]))
+    const edit = { id: idOfEdit(owner, 'a'), owner }
+    ask('addDelivery', { ...edit, account: 'bob', handler: null, data, fingerprint: '' }, () => {})
+    // Only the copy knows that the edit is applied. A second attempt would be refused.
+    let oldSave: unknown
+    yard.store.ask = (name, given, done) => {
+      if (name === 'save') oldSave ??= given
+      if (given !== oldSave) ask(name, given, done)
+    }
+    yard.rig.run(1_500)
+    expect(purse.of(player)).toMatchObject({ title: 'Sir' })
+    return () => {
+      yard.rig.run(SETTLED_MS)
+      let status: unknown
+      ask('deliveryStatus', edit, (answer) => {
+        status = answer
+      })
+      expect(status).toMatchObject({ result: { state: 'applied' } })
+    }
   },
   async RESERVATIONS(yard) {
     const seat = yard.core.seats.free.reserve('ticket', yard.core.time.nowMs() + 60_000)

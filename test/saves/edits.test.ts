@@ -1,14 +1,16 @@
 /** An operator changes characters, and takes them back to earlier saves. */
-import { defineCharacter, defineGame, int } from 'tickmesh'
+import { type CharacterEdit, defineCharacter, int } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { characterEdits } from '../../server/src/database/character-edits.ts'
+import { deliveryAdmin } from '../../server/src/database/delivery-admin.ts'
 import type { SavingGame } from '../../server/src/features/characters/saved-fields.ts'
 import type { CharacterChange } from '../../server/src/features/deliveries/admin-character-edits.ts'
+import { deliver } from '../../server/src/features/deliveries/deliver.ts'
 import type { OperatorAction } from '../../server/src/store/audit-log.ts'
 import { Database } from '../../server/src/store/database.ts'
 import { operatorsInMemory } from '../../server/src/store/memory-admin-operations.ts'
 import { MemoryStore } from '../../server/src/store/memory-store.ts'
-import type { Operation, RowChange, Save, Store } from '../../server/src/store/store-api.ts'
+import type { Operation, Store } from '../../server/src/store/store-api.ts'
 import { CHARACTER_VERBS } from '../../tickmesh/src/cli/account-character-commands.ts'
 import { knights, NEW, RICH, store, stored, storedRow } from './knights.ts'
 import { byHand, character, declared, knightsLab, withAnn } from './knights-lab.ts'
@@ -31,25 +33,23 @@ function operatorLab(rules = declared, database = withAnn(NEW), game = knights()
   const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
   const record: OperatorAction[] = []
   const audited: unknown[] = []
-  const edits = characterEdits(
-    {
-      database: new Database(far, timer, () => {}),
-      timer,
-      games: () => [{ game, rules } as SavingGame],
-      record: {
-        async add(done, kept) {
-          record.push(done)
-          audited.push(kept?.detail)
-          auditStore.ask(
-            'addRecord',
-            { ...done, account: 'ann', detail: kept?.detail ?? '', id: String(audited.length) },
-            () => {},
-          )
-        },
+  const parts: Parameters<typeof characterEdits>[0] = {
+    database: new Database(far, timer, () => {}),
+    timer,
+    games: () => [{ game, rules } as SavingGame],
+    record: {
+      async add(done, kept) {
+        record.push(done)
+        audited.push(kept?.detail)
+        auditStore.ask(
+          'addRecord',
+          { ...done, account: 'ann', detail: kept?.detail ?? '', id: String(audited.length) },
+          () => {},
+        )
       },
     },
-    'olga',
-  )
+  }
+  const edits = { ...characterEdits(parts, 'olga'), ...deliveryAdmin(parts, 'olga') }
   async function done<Result>(work: Promise<Result>): Promise<Result> {
     let isOver = false
     void Promise.allSettled([work]).then(() => {
@@ -59,7 +59,9 @@ function operatorLab(rules = declared, database = withAnn(NEW), game = knights()
     return work
   }
   const change = (changes: readonly CharacterChange[], options = {}) => done(edits.change('ann', changes, options))
-  return { ...rig, line, record, audited, edits, done, change, saved: () => stored(database, 'ann') }
+  const send = (id: string) =>
+    done(deliver({ ...parts, games: [{ game, rules } as SavingGame] }, { account: 'ann', name: 'gift', data: 5, id }))
+  return { ...rig, send, line, record, audited, edits, done, change, saved: () => stored(database, 'ann') }
 }
 
 describe('a change of a character', () => {
@@ -95,7 +97,7 @@ describe('a change of a character', () => {
     const ann = await join('ann')
     const { id } = room().call(() => Object.assign(ann.knight(), { gold: 15, isNoble: true }))
     const changes = [...GIFT, { path: 'title', to: 'Sir' }]
-    expect(await change(changes, { force: true })).toEqual({
+    expect(await change(changes)).toEqual({
       differences: [
         { path: ['gold'], from: 15, to: 115 },
         { path: ['title'], to: 'Sir' },
@@ -128,26 +130,6 @@ describe('a change of a character', () => {
     character.of(ann.player as never)
     await change([...GIFT, { path: 'bag', add: SWORD }, { path: 'home.x', add: 1 }])
     expect([ann.closed, ann.knight().gold, saved().home.x]).toEqual([[], 110, NEW.home.x + 1])
-  })
-
-  it('does not count again if 0.8.0 has parked it after it was applied, and an operator retries it', async () => {
-    const { join, change, saved, database, lab } = operatorLab()
-    const ask = database.ask.bind(database)
-    const parked = (row: RowChange) => {
-      for (const outcome of row.content?.outbox?.failed ?? []) Object.assign(outcome, { error: 'threw' })
-    }
-    database.ask = (name, given, done) => {
-      if (name === 'save') (given as Save).rows.forEach(parked)
-      if (name !== 'forgetEdit') ask(name, given, done)
-    }
-    await join('ann')
-    await change(GIFT, { id: 'a' })
-    let retried: unknown
-    ask('retryEffects', { ids: ['edit:["player:main:ann","a"]'] }, (answer) => {
-      retried = answer
-    })
-    await lab.run(3_000)
-    expect([retried, saved().gold]).toEqual([{ ok: true, result: [expect.any(String)] }, 110])
   })
 
   it('remembers its id after more edits than the history keeps, and so does going back', async () => {
@@ -183,15 +165,36 @@ describe('a change of a character', () => {
     ])
   })
 
-  it('waits 15 s for the row of a crashed server', async () => {
+  it('never evicts a silent room, and waits for the next join if that room has crashed', async () => {
     const { change, database, lab, saved } = operatorLab()
-    database.ask(
-      'openRun',
-      null,
-      (run) => run.ok && database.ask('take', { run: run.result, key: 'player:main:ann' }, () => {}),
-    )
-    await change(GIFT)
-    expect([saved().gold, Math.floor(lab.scheduler.now() / 1000)]).toEqual([110, 15])
+    let run = ''
+    database.ask('openRun', null, (opened) => {
+      run = opened.ok ? opened.result : ''
+      database.ask('take', { run, key: 'player:main:ann' }, () => {})
+    })
+    await lab.run(20_000)
+    for (const _attempt of [1, 2]) await expect(change(GIFT, { id: 'a' })).rejects.toThrow('the change is stored')
+    await lab.run(30_000)
+    const renewed = await new Promise((resolve) => database.ask('renew', { runs: [run] }, resolve))
+    expect([renewed, saved().gold]).toMatchObject([{ result: { missing: [], wanted: [] } }, 10])
+    const next = operatorLab(declared, database)
+    await next.join('ann')
+    expect([(await next.change(GIFT, { id: 'a' })).isRepeated, saved().gold]).toEqual([true, 110])
+  })
+
+  it('is refused if a migration comes between the request and its turn', async () => {
+    const { join, change, database } = operatorLab({ ...declared, onCharacterEdit: () => expect.fail() })
+    await join('ann')
+    await expect(change(GIFT, { id: 'a' })).rejects.toThrow('NOT_READY')
+    const migrations = [({ gold, ...rest }: typeof NEW) => ({ ...rest, gold: gold / 10 })]
+    const next = operatorLab({ ...declared, character: defineCharacter({ initial: NEW, migrations }) }, database)
+    expect((await next.join('ann')).knight().gold).toBe(1)
+    await next.lab.run(200)
+    const problem = expect.stringContaining('for version 0')
+    expect(await next.done(next.edits.deliveries())).toMatchObject([{ id: 'a', state: 'refused', problem }])
+    await expect(next.change(GIFT, { id: 'a' })).rejects.toThrow('for version 0')
+    await next.change(GIFT, { id: 'a' })
+    expect(next.saved().gold).toBe(101)
   })
 
   it('reaches the player of a ranked match, whom going back leaves alone', async () => {
@@ -225,25 +228,27 @@ describe('a change of a character', () => {
       [{ path: [], to: {} }, 'no list of changes'],
       [null, 'no list of changes'],
     ]
-    for (const [one, cause] of refused)
-      await expect(change([one as never], { force: true }), cause).rejects.toThrow(cause)
+    for (const [one, cause] of refused) await expect(change([one as never]), cause).rejects.toThrow(cause)
     await lab.run(1_500)
     expect([ann.closed, saved()]).toEqual([[], NEW])
   })
 
-  it('needs force for what looks like a slip, and an account that has this character', async () => {
+  it('takes an unusual value, of which only a dry run warns, and needs an account that has this character', async () => {
     const { change, saved, done, edits } = operatorLab(byHand(), withAnn(RICH))
     const slips: [CharacterChange, string][] = [
       [{ path: 'glod', to: 5 }, 'no property "glod" so far'],
-      [{ path: 'home.x', from: 3, to: '3' }, 'home.x has a number so far, and would get a text'],
+      [{ path: 'home.x', from: 3, to: '3' }, 'home.x has a number so far, and would get a string'],
       [{ path: 'luck', from: 0.75 }, 'would get nothing'],
       [{ path: 'bag', add: 'sword' }, 'bag has an object so far'],
       [{ path: 'gold', add: 5_000 }, 'knight.gold cannot hold'],
     ]
-    for (const [one, cause] of slips) await expect(change([one]), cause).rejects.toThrow(cause)
-    await change([{ path: 'title', to: 'Sir' }], { force: true })
-    await change([{ path: 'title', from: 'Sir' }])
-    expect(saved()).toEqual(RICH)
+    for (const [one, cause] of slips) expect(`${(await change([one], { dryRun: true })).warnings}`).toContain(cause)
+    expect([await change(GIFT, { dryRun: true }), saved()]).toEqual([
+      { differences: expect.anything(), isRepeated: false },
+      RICH,
+    ])
+    for (const [one] of slips) expect(await change([one])).not.toHaveProperty('warnings')
+    expect(saved()).toMatchObject({ glod: 5, home: { x: '3' }, gold: 6_000 })
     await expect(done(edits.change('Annabel', GIFT))).rejects.toThrow('"Annabel" has no saved character')
     await expect(change(GIFT, { character: 'pilot' })).rejects.toThrow('Name one of: main')
   })
@@ -251,57 +256,35 @@ describe('a change of a character', () => {
   it('compares a new item with the present and the lost ones, at every depth', async () => {
     const ring = { id: 'ring', runes: [{ power: 1 }] }
     const chest = [ring, { ...ring, owner: 'Ann' }]
-    const { change, saved } = operatorLab(declared, withAnn({ ...NEW, chest }))
+    const { change } = operatorLab(declared, withAnn({ ...NEW, chest }))
+    const warningsOf = async (one: CharacterChange) => (await change([one], { dryRun: true })).warnings?.join()
     await change([{ path: 'chest', from: chest, to: [] }])
     for (const [add, cause] of [
-      [{ ...ring, id: 1 }, 'chest.id has a text so far'],
+      [{ ...ring, id: 1 }, 'chest.id has a string so far'],
       [{ ...ring, Owner: 'Bob' }, 'no property "Owner"'],
       [{ id: 'ring' }, 'chest.runes has a list so far, and would get nothing'],
       [{ ...ring, runes: [{ power: '1' }] }, 'chest.runes.power has a number'],
     ] as const) {
-      await expect(change([{ path: 'chest', add }], { strict: true })).rejects.toThrow(cause)
-      await expect(change([{ path: 'chest', from: [], to: [add] }], { strict: true })).rejects.toThrow(cause)
+      expect(await warningsOf({ path: 'chest', add })).toContain(cause)
+      expect(await warningsOf({ path: 'chest', from: [], to: [add] })).toContain(cause)
     }
-    await change(
-      chest.map((add) => ({ path: 'chest', add })),
-      { strict: true },
-    )
-    expect(saved()).toEqual({ ...NEW, chest })
+    for (const add of chest) expect(await warningsOf({ path: 'chest', add })).toBeUndefined()
   })
 
-  it('is strict by default', async () => {
-    const game = defineGame({ id: 'chests', input: {}, entities: {} })
-    const rules = { character: defineCharacter({ initial: NEW }) }
-    const { change, saved } = operatorLab(rules, withAnn({ ...NEW, chest: [SWORD] }), game as never)
-    const add = { spell: 'fire' }
-    await expect(change([{ path: 'chest', add }])).rejects.toThrow('no property "spell"')
-    await change([{ path: 'chest', add }], { strict: false })
-    expect(saved()).toMatchObject({ chest: [SWORD, add] })
-  })
-
-  it('takes items of another shape with `strict: false`, but no misspelt ones', async () => {
-    const { change, edits, done, saved } = operatorLab(declared, withAnn({ ...NEW, chest: [SWORD] }))
-    for (const add of [{ item: 'axe', count: '1' }, { Item: 'axe' }])
-      await expect(change([{ path: 'chest', add }], { strict: false })).rejects.toThrow('force the change')
+  it('is a question on the command line if a value is unusual', async () => {
+    const { edits, done, saved } = operatorLab(declared, withAnn({ ...NEW, chest: [SWORD] }))
     const task = { accounts: edits as never, id: 'ann', second: 'chest', flags: { add: '{"spell":"fire"}' } }
-    for (const flags of [task.flags, { ...task.flags, strict: true }])
-      await expect(done(CHARACTER_VERBS.change.run({ ...task, flags }))).rejects.toThrow('no property "spell"')
-    const items = [{ spell: 'fire' }, { item: null, count: 'many' }, { ...SWORD, runes: [] }]
-    await change(
-      items.map((add) => ({ path: 'chest', add })),
-      { strict: false },
-    )
-    await change([{ path: 'chest', from: [SWORD, ...items], to: [] }])
-    await change([{ path: 'chest', add: 'key' }], { strict: false })
-    expect(saved()).toMatchObject({ chest: ['key'] })
+    await expect(done(CHARACTER_VERBS.change.run(task))).rejects.toThrow(/no property "spell".*--yes/)
+    await done(CHARACTER_VERBS.change.run({ ...task, flags: { ...task.flags, yes: true } }))
+    expect(saved()).toMatchObject({ chest: [SWORD, { spell: 'fire' }] })
   })
 
   it('never saves broken JSON from the command line as a string', async () => {
     const { edits, done, saved } = operatorLab(declared, withAnn({ ...NEW, chest: [] }))
     const run = (second: string, flags: object) =>
       done(CHARACTER_VERBS.change.run({ accounts: edits as never, id: 'ann', second, flags }))
-    for (const flags of [{ add: '{id:1}' }, { add: "'{id:1}'" }, { add: '"a' }, { from: '[]', to: '[a]', force: true }])
-      expect(() => run('chest', flags)).toThrow('not valid JSON')
+    for (const flags of [{ add: '{id:1}' }, { add: "'{id:1}'" }, { add: '"a' }, { from: '[]', to: '[a]', yes: true }])
+      await expect(run('chest', flags)).rejects.toThrow('not valid JSON')
     for (const add of ['ring', '"[a]"']) await run('chest', { add })
     await run('name', { from: '', to: '[GM] Ann' })
     expect(saved()).toMatchObject({ name: '[GM] Ann', chest: ['ring', '[a]'] })
@@ -326,6 +309,117 @@ describe('a change of a character', () => {
     await expect(change([{ path: 'bag', add: SWORD }])).rejects.toThrow('knight.gold cannot hold 1000')
     await change([{ path: 'gold', add: -1 }])
     expect((await join('ann')).knight().gold).toBe(999)
+  })
+})
+
+describe('`onCharacterEdit`', () => {
+  it('runs within a second in an idle room, sees the changed character, and is saved with it', async () => {
+    const told: unknown[] = []
+    const { join, change, saved, lab } = operatorLab({
+      ...declared,
+      onCharacterEdit(_room, player, edit: CharacterEdit) {
+        told.push([character.of(player).gold, edit])
+        character.change(player, (data) => void Object.assign(data, { isNoble: true }))
+      },
+    })
+    await change(GIFT)
+    await join('ann')
+    await lab.run(10_000)
+    const changed = change(GIFT, { id: 'a' })
+    const sentMs = lab.scheduler.now()
+    await changed
+    expect(told).toEqual([[210, { id: 'a', differences: [{ path: ['gold'], from: 110, to: 210 }] }]])
+    // This includes the save, and the caller's next look at it.
+    expect(lab.scheduler.now() - sentMs).toBeLessThan(1_300)
+    expect(saved()).toMatchObject({ gold: 210, isNoble: true })
+  })
+
+  it.each([
+    ['throws', () => expect.fail()],
+    ['returns a promise', () => Promise.resolve()],
+  ])('undoes the edit if it %s, and the edit counts once when the hook works again', async (_how, fail) => {
+    let isBroken = true
+    const onCharacterEdit = () => (isBroken ? fail() : undefined)
+    const { join, change, saved, lab, events } = operatorLab({ ...declared, onCharacterEdit })
+    const ann = await join('ann')
+    await expect(change(GIFT, { id: 'a' })).rejects.toThrow('Repeat it with the id "a"')
+    expect([ann.closed, ann.knight().gold, saved().gold, events()]).toEqual([[], 10, 10, ['hook-failed']])
+    isBroken = false
+    await lab.run(11_000)
+    expect([(await change(GIFT, { id: 'a' })).isRepeated, ann.knight().gold, saved().gold]).toEqual([true, 110, 110])
+  })
+})
+
+describe("an operator's drop", () => {
+  function giftLab(fail: () => unknown = () => expect.fail()) {
+    const handler = { isBroken: true }
+    const gift = (_room: unknown, { player }: { player: never }) =>
+      handler.isBroken ? fail() : character.change(player, (data) => void Object.assign(data, { gold: data.gold + 5 }))
+    return { handler, ...operatorLab({ ...declared, answers: { gift } as never }) }
+  }
+
+  it.each([
+    ['offline', undefined],
+    ['online, with a handler that throws', () => expect.fail()],
+    ['online, with a handler that returns a promise', () => Promise.resolve()],
+  ])('gives up one delivery for good (%s)', async (_how, fail) => {
+    const { join, send, done, edits, handler, lab, saved, record } = giftLab(fail)
+    if (fail) await join('ann')
+    for (const id of ['a', 'b']) await send(id)
+    await lab.run(2_000)
+    const waiting = { account: 'ann', character: 'main', handler: 'gift', data: 5, state: 'pending' }
+    expect(await done(edits.deliveries({ account: 'ann' }))).toMatchObject([{ ...waiting, id: 'a' }, { id: 'b' }])
+    await done(edits.dropDelivery('ann', 'a'))
+    await expect(done(edits.dropDelivery('ann', 'a'))).rejects.toThrow('no delivery "a" waits')
+    handler.isBroken = false
+    if (!fail) await join('ann')
+    expect(await send('a')).toEqual({ isRepeated: true })
+    await lab.run(11_000)
+    expect([saved().gold, await done(edits.deliveries())]).toEqual([15, []])
+    expect(record).toEqual([{ by: 'olga', action: 'dropDelivery', account: 'ann', detail: 'gift a' }])
+  })
+
+  it('is refused if the room has applied the delivery, but not saved it yet', async () => {
+    const { join, send, done, edits, handler, lab, saved, database } = giftLab()
+    const ann = await join('ann')
+    handler.isBroken = false
+    const ask = database.ask.bind(database)
+    database.ask = (name, given, answer) =>
+      void lab.scheduler.at(lab.scheduler.now() + (name === 'save' ? 2_000 : 0), () => ask(name, given, answer))
+    await send('a')
+    await lab.runUntil(() => character.of(ann.player as never).gold === 15, 2_000)
+    await expect(done(edits.dropDelivery('ann', 'a'))).rejects.toThrow('was applied before')
+    database.ask = ask
+    expect(saved().gold).toBe(15)
+  })
+
+  it('is not undone by a slow read that still has the delivery', async () => {
+    const { join, send, done, edits, handler, lab, database } = giftLab()
+    const ann = await join('ann')
+    handler.isBroken = false
+    const ask = database.ask.bind(database)
+    database.ask = (name, given, answer) =>
+      ask(name, given, (one) =>
+        name === 'readDeliveries' ? lab.scheduler.at(lab.scheduler.now() + 2_500, () => answer(one)) : answer(one),
+      )
+    await send('a')
+    await lab.run(1_000)
+    await done(edits.dropDelivery('ann', 'a'))
+    await lab.run(5_000)
+    expect(ann.knight().gold).toBe(10)
+  })
+
+  it('frees the id of an edit, once a repeated request has heard of the drop', async () => {
+    const { join, change, done, edits, saved, lab } = operatorLab({ ...declared, onCharacterEdit: () => expect.fail() })
+    const ann = await join('ann')
+    await expect(change(GIFT, { id: 'a' })).rejects.toThrow('NOT_READY')
+    expect(await done(edits.deliveries())).toMatchObject([{ id: 'a', handler: null, data: GIFT }])
+    await done(edits.dropDelivery('ann', 'a'))
+    void ann.page.leave()
+    await lab.run(500)
+    await expect(change(GIFT, { id: 'a' })).rejects.toThrow('has dropped the change')
+    await change(GIFT, { id: 'a' })
+    expect(saved().gold).toBe(110)
   })
 })
 

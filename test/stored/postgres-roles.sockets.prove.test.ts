@@ -93,46 +93,40 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     expect(await openToPublic()).toEqual([])
   })
 
-  it('a migration that alters tables waits for the end of a backup, and needs no restart', async () => {
-    const { owner, sql, openToPublic, beginBackup } = await villageOf('0.3.0')
-    const endBackup = await beginBackup()
-    const { play } = await connect(owner)
-    await expect(play('ann', 0, {})).rejects.toThrow('a backup or another long query')
-    expect(await openToPublic()).toEqual([])
-    await endBackup()
-    expect(await vi.waitFor(() => play('ann', 0, {}), 20_000)).toBe('saved')
-    expect(await sql(`SELECT 1 FROM pg_trigger WHERE tgname = 'tickmesh_guest_seen'`)).toHaveLength(1)
-  })
-
-  it.each([
-    ['0.7.0', 0],
-    ['0.9.0', 3],
-  ])(
-    'an upgrade from %s saves during a backup, and leaves retired triggers to a later start',
-    async (release, count) => {
+  it.each(['0.3.0', '0.9.0'])(
+    'the migration of %s waits for the end of a backup, and needs no restart',
+    async (release) => {
       const { owner, sql, openToPublic, beginBackup } = await villageOf(release)
       const endBackup = await beginBackup()
-      for (const { play } of await Promise.all([connect(owner), connect(owner)]))
-        expect(await play('bob', 0, { gold: 99 })).toBe('saved')
-      expect([await openToPublic(), (await sql(EDIT_TRIGGERS)).length]).toEqual([[], count])
+      const { play } = await connect(owner)
+      await expect(play('ann', 0, {})).rejects.toThrow('a backup or another long query')
+      expect(await openToPublic()).toEqual([])
       await endBackup()
-      await connect(owner)
-      expect(await sql(EDIT_TRIGGERS)).toEqual([])
+      expect(await vi.waitFor(() => play('ann', 0, {}), 20_000)).toBe('saved')
+      expect(await sql(`SELECT 1 FROM pg_trigger WHERE tgname = 'tickmesh_guest_seen'`)).toHaveLength(1)
     },
   )
 
-  it('a user that may not drop the triggers of 0.9.0 works with them, and a pending edit counts once', async () => {
-    const { second, sql } = await newDatabase(readStored('0.9.0', 'quarry.sql.gz'))
-    // With CREATE, the user can add the procedures that have changed since.
-    await sql(`${GRANT_ALL}; GRANT CREATE ON SCHEMA public TO second; DELETE FROM tickmesh_runs;
-      UPDATE tickmesh2_outbox SET due_ms = ${Date.now()}`)
+  it('a second user keeps its rights through the migration of 0.9.0, and a pending edit counts once', async () => {
+    const { owner, second, sql } = await newDatabase(readStored('0.9.0', 'quarry.sql.gz'))
+    await sql(`${GRANT_ALL}; DELETE FROM tickmesh_runs; UPDATE tickmesh2_outbox SET due_ms = ${Date.now()}`)
+    await connect(owner)
     const { server } = await serveQuarry({ database: second }, () => {})
     onTestFinished(() => server.close())
     const { accounts } = server
     assert(accounts !== undefined)
     const give = async (id: string) => (await accounts.change('ann', [{ path: 'gold', add: 100 }], { id })).isRepeated
     expect([await give('ticket-1'), await give('ticket-3'), await give('ticket-3')]).toEqual([true, false, true])
-    expect([(await accounts.history('ann')).data, (await sql(EDIT_TRIGGERS)).length]).toEqual([{ gold: 203 }, 3])
+    expect([(await accounts.history('ann')).data, await sql(EDIT_TRIGGERS)]).toEqual([{ gold: 203 }, []])
+  })
+
+  it('after the migration, a server of 0.9.0 that still runs can store no delivery', async () => {
+    const { owner, sql } = await newDatabase(readStored('0.9.0', 'quarry.sql.gz'))
+    const [{ proname } = {}] = await sql(`SELECT proname FROM pg_proc WHERE proname LIKE 'tickmesh_adddelivery_%'`)
+    const add = (id: string) => sql(`CALL ${proname}('', '${id}', 'r${id}', 'k', 'ann', 'gold', '1', '{}', '', '{}')`)
+    await add('before')
+    await connect(owner)
+    await expect(add('after')).rejects.toThrow('does not exist')
   })
 
   it.each(['0.3.0', '0.7.0', 'none'])(
@@ -148,13 +142,13 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
       const { play, ask } = await connect(second)
       expect([await play('ann', 0, {}), await ask('countEffects', null)]).toEqual(['saved', []])
       expect(await openToPublic()).toEqual([])
-      expect(await sql(`SELECT 1 WHERE has_table_privilege('analyst', 'tickmesh2_outbox', 'SELECT')`)).toEqual([])
+      expect(await sql(`SELECT 1 WHERE has_table_privilege('analyst', 'tickmesh_outbox', 'SELECT')`)).toEqual([])
     },
   )
 
   it.each([
     ['cannot migrate', () => villageOf('0.7.0'), GRANT_ALL],
-    ['lacks only the outbox', migratedDatabase, 'REVOKE ALL ON tickmesh2_outbox FROM second'],
+    ['lacks only the outbox', migratedDatabase, 'REVOKE ALL ON tickmesh_outbox FROM second'],
   ])(
     'a server that starts during an outage, and then %s, admits nobody until the command has run',
     async (_, make, rights) => {

@@ -1,6 +1,7 @@
 /** Opens the files that `record/quarry.ts` has stored. It says what they have. */
 import { existsSync, writeFileSync } from 'node:fs'
 import { assert, describe, expect, it, onTestFinished } from 'vitest'
+import { backUp } from '../../server/src/database/back-up.ts'
 import { restore } from '../../server/src/database/restore.ts'
 import { SqliteBackupFile } from '../../server/src/database/sqlite-backup-file.ts'
 import { freshRock, serveQuarry } from './games/quarry.ts'
@@ -9,6 +10,9 @@ import { postgresForDumps, readStored, releasesSince, temporaryFolder, unpackSto
 const PATIENCE = { timeout: 30_000 }
 /** Receipts expire after a year, so they must not age with the stored files. */
 const RENEW_RECEIPTS = `UPDATE tickmesh2_outbox SET due_ms = ${Date.now()} WHERE state = 'finished'`
+const RENEW_MIGRATED_RECEIPTS = `UPDATE tickmesh_receipts SET expires_ms = ${Date.now() + 86_400_000}`
+const dumpOf = (release: string) =>
+  `${readStored(release, 'quarry.sql.gz')}; SET search_path = public; ${RENEW_RECEIPTS}`
 const loadDump = postgresForDumps()
 
 async function expectQuarry(database: string): Promise<void> {
@@ -17,6 +21,10 @@ async function expectQuarry(database: string): Promise<void> {
   onTestFinished(() => server.close())
   const { accounts } = server
   assert(accounts !== undefined)
+  expect(await accounts.deliveries()).toMatchObject([
+    { account: 'ann', id: 'ticket-1', handler: null, data: [{ path: 'gold', add: 100 }], state: 'pending' },
+    { account: 'bob', id: 'order-2', handler: 'gold', data: 500, state: 'pending' },
+  ])
   const [ann, bob] = [await enter('ann', 'pit'), await enter('bob', 'pit')]
   expect(ann.attributes.digs).toBe(2)
   expect(Buffer.compare(rock(), freshRock().with(5, 255).with(399_000, 255))).toBe(0)
@@ -39,7 +47,7 @@ async function expectQuarry(database: string): Promise<void> {
 
 async function expectFile(path: string): Promise<void> {
   const file = await SqliteBackupFile.open(path)
-  file.store.query(RENEW_RECEIPTS)
+  file.store.query(RENEW_MIGRATED_RECEIPTS)
   file.close()
   await expectQuarry(path)
 }
@@ -49,8 +57,15 @@ describe.each(releasesSince('0.9.0'))('%s', (release) => {
     it('in a killed SQLite file', () => expectFile(`${unpackStored(release, 'quarry-killed')}/quarry.db`))
 
     it('in PostgreSQL', async ({ skip }) => {
-      const dump = `${readStored(release, 'quarry.sql.gz')}; SET search_path = public; ${RENEW_RECEIPTS}`
-      await expectQuarry(await loadDump(dump, skip))
+      await expectQuarry(await loadDump(dumpOf(release), skip))
+    })
+
+    it("in today's backup of that PostgreSQL, moved into a new one", async ({ skip }) => {
+      const file = `${temporaryFolder()}/backup.db`
+      await backUp(await loadDump(dumpOf(release), skip), file)
+      const url = await loadDump('', skip)
+      await restore(file, url, 'nothing')
+      await expectQuarry(url)
     })
 
     it('in a restored backup of PostgreSQL', async () => {

@@ -1,8 +1,7 @@
 /** The deliveries of every store. The tests share one store, so each has an account of its own. */
 import { expect, it } from 'vitest'
-import { APPLIED, DELIVERIES_AT_JOIN, EDIT, MAX_PENDING_DELIVERIES } from '../../server/src/store/delivery-api.ts'
-import type { OwnedChanges } from '../../server/src/store/outbox-api.ts'
-import type { Store } from '../../server/src/store/store-api.ts'
+import { MAX_PENDING_DELIVERIES } from '../../server/src/store/delivery-api.ts'
+import type { Content, Store } from '../../server/src/store/store-api.ts'
 import { askerOf } from './store-suite.ts'
 
 export function deliverySuite(store: () => Store): void {
@@ -16,9 +15,8 @@ export function deliverySuite(store: () => Store): void {
         id: idOf(id),
         owner,
         account,
-        name: 'coins',
+        handler: 'coins',
         data: '1',
-        answer: '{}',
         fingerprint: 'a',
         ...more,
       })
@@ -32,29 +30,28 @@ export function deliverySuite(store: () => Store): void {
         ...taken,
         renew: () => ask('renew', { runs: [run] }),
         read: (more = {}) =>
-          ask('readDeliveries', { run, keys: [owner], names: ['coins'], except: [], limit: 99, ...more }),
-        save(changes: Partial<OwnedChanges>, frees = false) {
-          const content = { version: 0, data: '{}', outbox: { added: [], removed: [], ...changes } }
+          ask('readDeliveries', { run, keys: [owner], handlers: ['coins'], except: [], limit: 99, ...more }),
+        save(changes: Partial<Content>, frees = false) {
+          const content = { version: 0, data: '{}', ...changes }
           const rows = [{ key: owner, hold: taken.hold, content, frees, mayBeFree: false }]
           return ask('save', { run, known: ['', `s${saves}`], id: `s${++saves}`, rows })
         },
       }
     }
-    const status = (id: string) => ask('editStatus', { id: idOf(id), owner, silentMs: 60_000 })
-    return { owner, idOf, add, join, status }
+    const status = (id: string) => ask('deliveryStatus', { id: idOf(id), owner })
+    const list = () => ask('listDeliveries', { account, skip: 0, limit: 9 })
+    const applied = (id: number) => ({ settled: [{ id: idOf(id), state: 'applied' as const }] })
+    return { list, applied, owner, idOf, add, join, status }
   }
 
   it('a delivery waits for an account that has never played, and its id counts once, also after its removal', async () => {
-    const { add, join, idOf } = mailbox('first-buyer')
+    const { add, join, applied } = mailbox('first-buyer')
     expect((await Promise.all([add(1), add(1), add(1)])).sort()).toEqual(['added', 'repeated', 'repeated'])
     const room = await join()
-    expect(room).toMatchObject({
-      data: null,
-      effects: [{ id: idOf(1), game: '*', name: 'coins', data: '1', answer: '{}' }],
-    })
-    await room.save({ removed: [idOf(1)] }, true)
+    expect(room).toMatchObject({ data: null, hasDeliveries: true })
+    await room.save(applied(1), true)
     expect([await add(1), await add(1, { fingerprint: 'b' })]).toEqual(['repeated', 'conflict'])
-    expect((await join()).effects).toBeUndefined()
+    expect((await join()).hasDeliveries).toBeUndefined()
   })
 
   it('only the room that has the character learns of a delivery, and can read it', async () => {
@@ -62,59 +59,61 @@ export function deliverySuite(store: () => Store): void {
     const [room, other] = [await join(), await mailbox('bystander').join()]
     expect((await room.renew()).deliveries).toBeUndefined()
     for (const id of [3, 2, 1]) await add(id)
-    await add(4, { name: 'gems' })
+    await add(4, { handler: 'gems' })
     const { deliveries = [], wanted } = await room.renew()
-    expect([deliveries.map(({ key, name, count }) => `${key} ${name} ${count}`).sort(), wanted]).toEqual([
+    expect([deliveries.map(({ key, handler, count }) => `${key} ${handler} ${count}`).sort(), wanted]).toEqual([
       [`${owner} coins 3`, `${owner} gems 1`],
       [],
     ])
     expect(await room.read({ except: [idOf(3)], limit: 1 })).toEqual([
-      { id: idOf(2), owner, game: '*', room: '', name: 'coins', data: '1', answer: '{}' },
+      { id: idOf(2), owner, handler: 'coins', data: '1' },
     ])
     expect((await other.renew()).deliveries).toBeUndefined()
     expect(await other.read({ keys: [owner] })).toEqual([])
   })
 
-  it('a full mailbox refuses a delivery without using up its id, and a join gets only the oldest', {
+  it('a full mailbox refuses a delivery without using up its id, and a read gets only the oldest', {
     tags: ['long'],
     timeout: 60_000,
   }, async () => {
-    const { add, join, idOf } = mailbox('absent-buyer')
+    const { add, join, idOf, applied } = mailbox('absent-buyer')
     for (let id = 0; id < MAX_PENDING_DELIVERIES; id++) await add(id)
     expect([await add('more'), await add(0)]).toEqual(['full', 'repeated'])
     const room = await join()
-    expect(room.effects?.map(({ id }) => id)).toEqual(Array.from({ length: DELIVERIES_AT_JOIN }, (_, id) => idOf(id)))
-    await room.save({ removed: [idOf(0)] })
+    expect((await room.read({ limit: 3 })).map(({ id }) => id)).toEqual([0, 1, 2].map(idOf))
+    await room.save(applied(0))
     expect(await add('more')).toBe('added')
   })
 
   it('an erasure deletes pending deliveries, and a repeated one does not bring the account back', async () => {
-    const { add } = mailbox('erased-buyer')
+    const { add, owner } = mailbox('erased-buyer')
     await add(1)
     expect(await ask('deleteAccount', { account: 'erased-buyer' })).toBe('deleted')
     expect(await add(1)).toBe('repeated')
-    expect(await ask('listEffects', { account: 'erased-buyer', skip: 0, limit: 9 })).toEqual([])
+    expect(await ask('listDeliveries', { skip: 0, limit: 9_999 })).not.toContainEqual(
+      expect.objectContaining({ owner }),
+    )
     expect(await ask('findAccounts', { text: 'erased-buyer', limit: 9 })).toEqual([])
   })
 
   it('an edit keeps its outcome for its caller, and only a refused one frees its id', async () => {
     const { add, join, idOf, status } = mailbox('edited')
-    for (const id of ['good', 'bad']) await add(id, { name: EDIT })
+    for (const id of ['good', 'bad']) await add(id, { handler: null })
     expect(await status('good')).toEqual({ state: 'pending', outcome: null, isHeld: false })
     const room = await join()
-    const failed = [
-      { id: idOf('good'), answer: 'yes' },
-      { id: idOf('bad'), answer: 'no', error: 'refused' },
-    ]
-    await room.save({ failed, receipts: [idOf('restored')] })
+    const settled = [
+      { id: idOf('good'), state: 'applied', outcome: 'yes' },
+      { id: idOf('bad'), state: 'refused', outcome: 'no' },
+    ] as const
+    await room.save({ settled, receipt: idOf('restored') })
     await ask('forgetEdit', { id: idOf('bad'), outcome: 'an earlier refusal' })
     expect([await status('good'), await status('bad')]).toEqual([
       { state: 'applied', outcome: 'yes', isHeld: true },
       { state: 'refused', outcome: 'no', isHeld: true },
     ])
     await room.save({}, true)
-    expect((await join()).effects).toBeUndefined()
-    for (const { id, answer } of failed) await ask('forgetEdit', { id, outcome: answer })
+    expect((await join()).hasDeliveries).toBeUndefined()
+    for (const { id, outcome } of settled) await ask('forgetEdit', { id, outcome })
     expect(await Promise.all(['good', 'bad', 'restored'].map(status))).toMatchObject([
       { state: 'applied', outcome: null },
       { state: 'unknown' },
@@ -122,14 +121,29 @@ export function deliverySuite(store: () => Store): void {
     ])
   })
 
-  it('an applied edit that a shard of 0.8.0 has parked still counts as applied', async () => {
-    const { add, join, idOf, status } = mailbox('rolled-back')
-    const [id, answer] = [idOf('a'), `${APPLIED}}`]
-    await add('a', { name: EDIT })
-    await (await join()).save({ failed: [{ id, answer, error: 'threw' }] })
-    expect(await status('a')).toMatchObject({ state: 'applied', outcome: answer })
-    await ask('forgetEdit', { id, outcome: answer })
-    expect(await status('a')).toMatchObject({ state: 'applied', outcome: null })
+  it('a drop reaches the room, whose save decides it', async () => {
+    const { add, join, idOf, status, list, applied } = mailbox('refunded')
+    for (const id of [1, 2, 3]) await add(id)
+    const room = await join()
+    for (const id of [1, 2]) await ask('dropDelivery', { id: idOf(id) })
+    expect((await list()).map(({ state }) => state)).toEqual(['dropping', 'dropping', 'pending'])
+    const { deliveries = [] } = await room.renew()
+    expect(new Set(deliveries.map(({ dropping }) => dropping))).toEqual(new Set([idOf(1), idOf(2), null]))
+    expect(await room.read()).toMatchObject([{ id: idOf(3) }])
+    await room.save({ settled: [...applied(1).settled, { id: idOf(2), state: 'dropped' }] })
+    expect([await status('1'), await status('2')]).toMatchObject([{ state: 'applied' }, { state: 'dropped' }])
+    expect([await list(), await add(2)]).toMatchObject([[{ id: idOf(3), handler: 'coins', data: '1' }], 'repeated'])
+  })
+
+  it('a repeated save of a freed character settles nothing', async () => {
+    const { add, join, idOf, owner, status } = mailbox('returned')
+    const { run, hold, save } = await join()
+    await save({}, true)
+    await add('a', { handler: null })
+    const content = { version: 0, data: '{}', settled: [{ id: idOf('a'), state: 'refused' as const, outcome: 'old' }] }
+    const rows = [{ key: owner, hold, content, frees: true, mayBeFree: true }]
+    expect(await ask('save', { run, known: ['s1'], id: 's2', rows })).toBe('saved')
+    expect(await status('a')).toMatchObject({ state: 'pending' })
   })
 
   it('a quiet request for a busy row does not remove its player', async () => {

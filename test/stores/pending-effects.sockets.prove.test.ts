@@ -55,7 +55,7 @@ it('an operator counts, lists, retries and drops the effects in the outbox', asy
     const data = JSON.stringify({ token: NOTE })
     const rows = ['a', 'b', 'c', 'd'].map((id) => ({ id, game: 'mint', room: 'r', name: 'pay', data, account: id }))
     await ask('addEffects', { effects: rows.map((row) => (row.id === 'd' ? { ...row, owner: 'player:main:d' } : row)) })
-    sql(`UPDATE tickmesh2_outbox SET state = 'parked', crashes = 3, added_ms = ${Date.now() - 3_600_000}`)
+    sql(`UPDATE tickmesh_outbox SET state = 'parked', crashes = 3, added_ms = ${Date.now() - 3_600_000}`)
   })
   const paid: string[] = []
   const { server, metrics, call } = await start(file, ({ id }) => void paid.push(id))

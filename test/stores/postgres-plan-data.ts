@@ -32,18 +32,25 @@ const INSERTS = [
   `tickmesh_record SELECT 'e' || n, n, 'ann', 'ban', 'a' || n, '' ${EACH}`,
   `tickmesh_meta SELECT 'home of w' || n, 'eu' ${EACH}
    UNION ALL SELECT 'blame of k' || n, CAST(${NOW} - n % 2 * 90000000 AS bigint) || ' 1 - 3;' ${EACH} WHERE n <= :active`,
-  `tickmesh2_outbox (id, state, game, room, name, data, origin, key, slot, owner, claimer, serial, added_ms, due_ms)
+  `tickmesh_outbox (id, state, game, room, name, data, origin, key, slot, owner, claimer, serial, added_ms, due_ms)
    SELECT 'e' || n, ${active(`CASE WHEN n % 3 = 0 THEN 'running' ELSE 'waiting' END`, `'finished'`)}, 'game', 'main', 'pay', '{}', '',
      ${active(`'"' || n || '"'`)}, ${active(`'slot' || n`)}, ${active(`CASE WHEN n % 2 = 0 THEN 'k' || n END`)}, 'me', 1, n,
      ${NOW} + CASE WHEN n % 3 = 0 THEN 600000 ELSE -n END ${EACH}`,
-  `tickmesh2_outbox (id, state, game, room, name, data, origin, owner, outcome, serial, added_ms, due_ms)
-   SELECT 'd' || n, CASE WHEN n = 5000 THEN 'parked' ELSE 'answered' END, '*', '', 'coins', '1', '', 'k' || n, '{}', 1, n, n ${EACH}
-   WHERE n <= :active / 2 OR n = 5000`,
+  `tickmesh_deliveries (id, owner, handler, data, digest, state, outcome, serial, added_ms)
+   SELECT 'd' || n, 'k' || n, 'coins', '1', '', CASE WHEN n = 5000 THEN 'refused' ELSE ${active(`'pending'`, `'applied'`)} END, '{}', 1, ${NOW} ${EACH}`,
+  `tickmesh_receipts SELECT 'h' || n, '', ${NOW} + 86400000 ${EACH}`,
 ]
 
 export const TABLES = [...new Set(INSERTS.map((sql) => sql.slice(0, sql.indexOf(' '))))]
 /** These tables become empty again, and then grow in bursts. */
-export const QUEUES = ['tickmesh2_outbox', 'tickmesh_runs', 'tickmesh_results', 'tickmesh_bans', 'tickmesh_meta']
+export const QUEUES = [
+  'tickmesh_deliveries',
+  'tickmesh_outbox',
+  'tickmesh_runs',
+  'tickmesh_results',
+  'tickmesh_bans',
+  'tickmesh_meta',
+]
 
 const WORLD_ROW = `tickmesh_saved (key, run, hold) VALUES ('${WORLD}', 'r1', 1)`
 
@@ -81,10 +88,11 @@ const changedRows = (from: number) =>
         version: 2,
         data: '[]',
         boards: { name: 'ann', scores: { gold: 1 } },
+        settled: [{ id: `d${n}`, state: 'applied' as const, outcome: n % 2 === 0 ? '{}' : undefined }],
+        receipt: `edit${n}`,
         outbox: {
           added: [{ ...effect(`owned${n}`), owner: `k${n}` }],
           removed: [`e${n}`],
-          receipts: [`edit${n}`],
           failed: [{ id: `e${n + LISTED}`, answer: '1', error: 'thrown' }],
         },
       },
@@ -193,12 +201,16 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
     id,
     owner: 'k40',
     account: 'a40',
-    name: 'coins',
+    handler: 'coins',
     data: '1',
-    answer: '{}',
     fingerprint: '',
   })),
-  readDeliveries: [{ run: 'r40', keys: names('k', 30), names: ['coins'], except: names('d', 50), limit: LISTED }],
-  editStatus: [{ id: 'd41', owner: 'k41', silentMs: 1_000 }],
+  readDeliveries: [{ run: 'r40', keys: names('k', 30), handlers: ['coins'], except: names('d', 50), limit: LISTED }],
+  deliveryStatus: [{ id: 'd41', owner: 'k41' }],
+  listDeliveries: [
+    { account: 'a41', skip: 0, limit: LISTED },
+    { skip: 0, limit: LISTED },
+  ],
+  dropDelivery: [{ id: 'd41' }],
   forgetEdit: [{ id: 'd5000', outcome: '{}' }],
 }

@@ -56,7 +56,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     await expect(backUp(url, file)).rejects.toThrow('no game has saved')
     await sql(
       url,
-      `SET ROLE game; ${CREATE_META}; ${MIGRATIONS.join(';')}; INSERT INTO tickmesh_scores VALUES ('b', 'ann', 'Ann', 7);
+      `SET ROLE game; ${CREATE_META}; ${MIGRATIONS[0]}; INSERT INTO tickmesh_scores VALUES ('b', 'ann', 'Ann', 7);
        RESET ROLE; ALTER DATABASE ${nameOf(url)} SET default_transaction_read_only = on`,
     )
     await backUp(url, file)

@@ -182,10 +182,10 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     expect((await checkPlace(url, true, false)).level).toBe('ok')
     expect(await postgres.sql(`SELECT 1 FROM pg_tables WHERE tableowner = 'game'`, 'newer')).toEqual([])
     await (await open(url)).close()
-    await postgres.sql(`UPDATE tickmesh_meta SET value = '2' WHERE name = 'format'`, 'newer')
+    await postgres.sql(`UPDATE tickmesh_meta SET value = '99' WHERE name = 'format'`, 'newer')
     await postgres.sql('REVOKE CREATE ON SCHEMA public FROM PUBLIC')
     const causes = {
-      'format 2': url,
+      'format 99': url,
       password: url.replace('secret', 'secret2'),
       'CREATE on its schema': urlOf('postgres'),
       "database's URL": `${url}?tsl`,

@@ -60,7 +60,7 @@ export async function using<Result>(
 /** Has the tables of the release before the additions, and is in no other way up to date. */
 export async function earlierFile(rows: string): Promise<string> {
   const file = newPath()
-  await runAlone(file, `${CREATE_META}; ${MIGRATIONS.join('; ').replaceAll(' COLLATE "C"', '')}; ${rows}`)
+  await runAlone(file, `${CREATE_META}; ${MIGRATIONS[0]?.replaceAll(' COLLATE "C"', '')}; ${rows}`)
   return file
 }
 
@@ -299,7 +299,7 @@ export function restoreSuite(rig: RestoreRig): void {
       withBytes(Buffer.from(bytes).fill(7, 16_384, 20_480)),
       foreign,
       await earlierFile('DROP TABLE tickmesh_logins'),
-      await earlierFile(`UPDATE tickmesh_meta SET value = '2' WHERE name = 'format'`),
+      await earlierFile(`UPDATE tickmesh_meta SET value = '99' WHERE name = 'format'`),
     ]
     for (const file of files)
       await expect(restore(file, where, 'anything')).rejects.toThrow('is damaged, or no database')

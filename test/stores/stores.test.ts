@@ -64,7 +64,7 @@ describe('SQLite', () => {
     for (const sql of [...statements])
       for (const { detail } of store.query(`EXPLAIN QUERY PLAN ${sql}`)) {
         expect(detail, sql).not.toMatch(
-          /^SCAN (tickmesh2?_)?(outbox|own|other|saved|scores|logins|runs|results|earlier|decisions)/,
+          /^SCAN (tickmesh_)?(outbox|deliveries|receipts|own|other|saved|scores|logins|runs|results|earlier|decisions)/,
         )
         if (sql.includes('ORDER BY score')) expect(detail, sql).not.toMatch(/SCAN|TEMP B-TREE/)
       }
@@ -97,9 +97,9 @@ it('a sweep deletes only runs that are old and empty, and only if there are many
 it('a sweep forgets the id of a delivery after a year, unless it still waits', async () => {
   const { store, ask } = emptySqlite()
   const add = (id: string) =>
-    ask('addDelivery', { id, owner: 'k', account: 'a', name: 'n', data: '1', answer: '{}', fingerprint: '' })
+    ask('addDelivery', { id, owner: 'k', account: 'a', handler: 'n', data: '1', fingerprint: '' })
   for (const id of ['handled', 'waiting']) await add(id)
-  store.query(`DELETE FROM tickmesh2_outbox WHERE id = 'handled'`)
+  store.query(`DELETE FROM tickmesh_deliveries WHERE id = 'handled'`)
   const outcomes = []
   for (const days of [364, 2]) {
     nowMs += days * 86_400_000
@@ -168,8 +168,8 @@ it('a request for which the disk is too full does not fail the others of its bat
 
 it('tables of a newer format are refused', () => {
   const sqlite = open(':memory:')
-  new SqliteStore(sqlite, host).query(`UPDATE tickmesh_meta SET value = '2' WHERE name = 'format'`)
-  expect(() => new SqliteStore(sqlite, host)).toThrow('format 2')
+  new SqliteStore(sqlite, host).query(`UPDATE tickmesh_meta SET value = '99' WHERE name = 'format'`)
+  expect(() => new SqliteStore(sqlite, host)).toThrow('format 99')
 })
 
 it('tables with the additions of a newer release are used as they are', () => {

@@ -1,14 +1,18 @@
 /** Plays a scenario in virtual time, and notes all that its rules, replica, database, backend and clients get to see. */
+
 import { ROSTER, type Store } from '@tickmesh/server/memory-saves'
 import { Ranking } from '@tickmesh/server/ranking'
 import { type NetError, SeededRandom, type StepContext, type WorldView } from 'tickmesh'
 import type { Room } from 'tickmesh/server'
 import { Lab } from 'tickmesh/testing/advanced'
+import { idOfEdit } from '../../server/src/features/deliveries/delivery-ids.ts'
+import { packEdit } from '../../server/src/features/deliveries/pending-edit.ts'
 import type { ServerRoom } from '../../server/src/features/server-room.ts'
 import { ROOM_STATES } from '../../server/src/room/backup/replicated-state-list.ts'
 import type { RoomReplica } from '../../server/src/room/backup/room-replica.ts'
 import type { TickRecord } from '../../server/src/room/match/standby-stream.ts'
 import type { RoomState } from '../../server/src/room/state/replicated-state-api.ts'
+import { playerKey } from '../../server/src/store/row-key.ts'
 import { type Game, game, steps, TICK_MS } from './game.ts'
 import { type Notes, ObservedClient, SPECTATOR } from './observed-client.ts'
 import { scriptedRules } from './rules.ts'
@@ -202,9 +206,18 @@ class Play implements Notes {
         for (const tick of [0, 1, 2, 3])
           scheduler.at(scheduler.now() + tick * TICK_MS, () => client?.room?.press('mash', 8))
         return
+      case 'onCharacterEdit':
+        return this.#edit('ann', `edit ${call}`)
       case 'onDrain':
         return this.#lab.host.drain(60_000)
     }
+  }
+
+  #edit(account: string, id: string): void {
+    const owner = playerKey('main', account)
+    const data = JSON.stringify(packEdit(id, 0, [{ path: id, to: true }]))
+    const delivery = { id: idOfEdit(owner, id), owner, account, handler: null, data, fingerprint: '' }
+    this.#lab.database.ask('addDelivery', delivery, () => this.#lab.saves?.notify(owner, 'delivery'))
   }
 
   async #pass(ticks: number): Promise<void> {

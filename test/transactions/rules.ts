@@ -53,6 +53,7 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
     onDisconnect: hook('onDisconnect'),
     onReconnect: hook('onReconnect'),
     onSuspicion: hook('onSuspicion'),
+    onCharacterEdit: hook('onCharacterEdit'),
     onDrain: hook('onDrain'),
     onRankedStart: hook('onRankedStart'),
     onForfeit: hook('onForfeit'),

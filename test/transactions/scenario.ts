@@ -33,6 +33,7 @@ const KINDS = {
   onDisconnect: { rule: 'onDisconnect' },
   onReconnect: { rule: 'onReconnect' },
   onSuspicion: { rule: 'onSuspicion' },
+  onCharacterEdit: { rule: 'onCharacterEdit', isNoticed: true, isNeverAsync: true },
   onDrain: { rule: 'onDrain' },
   onRankedStart: { rule: 'onRankedStart' },
   onForfeit: { rule: 'onForfeit' },

@@ -1,6 +1,6 @@
 /** `tickmesh`: define a game, its rules and its bots. Runs on the server and in the page alike. */
 
-export type { Delivery, Effect, Player, Rules } from '@tickmesh/server/rules'
+export type { CharacterEdit, Delivery, Effect, Player, Rules } from '@tickmesh/server/rules'
 export * from '@tickmesh/shared'
 export {
   type AnyView,

@@ -7,12 +7,12 @@ import { readStored } from '../features/characters/stored-character.ts'
 import { type DeliverOptions, type DeliverResult, deliver } from '../features/deliveries/deliver.ts'
 import { type AuditLogEntry, type FoundAccount, folded } from '../store/admin-api.ts'
 import type { Requests } from '../store/database.ts'
-import { ANY_GAME } from '../store/delivery-api.ts'
 import { inRegion, splitKey } from '../store/row-key.ts'
 import type { AccountData, Ban, Silence } from '../store/store-api.ts'
 import { type BanOptions, checkedBan } from '../store/stored-bans.ts'
 import { type AccountContext, checked, readAuditLog, readBans } from './account-context.ts'
 import { type CharacterEdits, characterEdits } from './character-edits.ts'
+import { type DeliveryAdmin, deliveriesOf, deliveryAdmin, type ListedDelivery } from './delivery-admin.ts'
 import { eraseSavedSeats } from './erase-saved-seats.ts'
 import { hashOf } from './erasure-sql.ts'
 import { type Leaderboards, leaderboardsOf } from './leaderboards.ts'
@@ -23,10 +23,12 @@ export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier
   /** `name` is that of `defineCharacter`. Damaged data is given as its text. */
   readonly characters: readonly { readonly name: string; readonly version: number; readonly data: unknown }[]
   /**
-   * The player's effects that wait in the outbox, if there are any: those that answer to it, those of its `onLeave`,
-   * and its deliveries and edits. At most the oldest 1,000.
+   * The player's effects that wait in the outbox, if there are any: those that answer to it, and those of its
+   * `onLeave`. At most the oldest 1,000.
    */
   readonly pendingEffects?: readonly { readonly id: string; readonly name: string; readonly data: unknown }[]
+  /** The deliveries and edits that are not applied, if there are any. */
+  readonly deliveries?: readonly ListedDelivery[]
   /** The earlier saves of the characters, if any is kept. `cause` and `atMs` are as in `history`. */
   readonly earlier?: readonly (AccountExport['characters'][number] & {
     readonly cause: string
@@ -41,7 +43,7 @@ export interface AccountExport extends Omit<AccountData, 'characters' | 'earlier
  *     const [found] = await server.accounts.find('Ann')
  *     await server.accounts.as('support bot').ban(found.account, { reason: 'Spam' })
  */
-export interface Accounts extends Leaderboards, CharacterEdits {
+export interface Accounts extends Leaderboards, CharacterEdits, DeliveryAdmin {
   /** Returns the same functions, but the audit log attributes their actions to this name. */
   as(operator: string): Accounts
   /**
@@ -94,11 +96,13 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
   async function read(account: string, isBrief = false) {
     const { characters, ...rest } = await database.request('exportAccount', { account: checked(account), isBrief })
     const pendingEffects = await pendingEffectsOf(database, account)
+    const deliveries = await deliveriesOf(database, account)
     return {
       account,
       characters: characters.map(readable),
       ...rest,
       ...(pendingEffects.length > 0 && { pendingEffects }),
+      ...(deliveries.length > 0 && { deliveries }),
     }
   }
   async function changeBan(ban: Ban): Promise<void> {
@@ -108,6 +112,7 @@ export function accountsFor(parts: AccountContext, by: string): Accounts {
   return {
     ...leaderboardsOf(parts, by),
     ...characterEdits(parts, by),
+    ...deliveryAdmin(parts, by),
     as: (operator) => accountsFor(parts, checked(operator, 'operator')),
     async deliver(account, name, data, options) {
       checkOptions('accounts.deliver', options ?? {})
@@ -169,8 +174,8 @@ async function pendingEffectsOf(database: Requests, account: string) {
   const entries = await database
     .request('listEffects', { account, skip: 0, limit: MAX_EFFECTS })
     .catch(unlessUnmigrated)
-  return entries.flatMap(({ id, game, name, data, state }) =>
-    state === 'answered' && game !== ANY_GAME ? [] : { id, name, data: parseJson(data) },
+  return entries.flatMap(({ id, name, data, state }) =>
+    state === 'answered' ? [] : { id, name, data: parseJson(data) },
   )
 }
 

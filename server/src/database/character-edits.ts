@@ -9,14 +9,15 @@ import { characterKey, FIT_REMEDY, nameOf } from '../features/characters/charact
 import { CharacterValidator, type Edited } from '../features/characters/character-validator.ts'
 import { type CharacterChange, changeText, differences } from '../features/deliveries/admin-character-edits.ts'
 import { addDelivery } from '../features/deliveries/deliver.ts'
-import { editRowId, outcomeOf, packEdit } from '../features/deliveries/pending-edit.ts'
+import { idOfEdit } from '../features/deliveries/delivery-ids.ts'
+import { outcomeOf, packEdit } from '../features/deliveries/pending-edit.ts'
 import type { AuditLogEntry } from '../store/admin-api.ts'
 import type { AuditLog } from '../store/audit-log.ts'
-import { EDIT } from '../store/delivery-api.ts'
 import type { History } from '../store/store-api.ts'
 import { type AccountContext, checked, readAuditLog } from './account-context.ts'
 import { rewriteRows } from './admin-save-edits.ts'
-import { awaitEdit, editStatus } from './await-edit.ts'
+import { awaitDelivery, isUnsettled } from './await-delivery.ts'
+import { withPendingEdits } from './offline-edits.ts'
 
 export interface CharacterHistory {
   /** The last save, after the game's migrations. */
@@ -46,10 +47,6 @@ export interface EditOptions {
   readonly character?: string | undefined
   /** Requests with the same id count once for a character, within 365 days. A refused request does not use up its id. */
   readonly id?: string | undefined
-  /** Also saves what looks like a typo, such as a string in place of a number. What the game refuses is still refused. */
-  readonly force?: boolean | undefined
-  /** An item whose keys or types differ from the list's other items needs `force`. Default: `true`. */
-  readonly strict?: boolean | undefined
   /** Only says what would change in the last save. */
   readonly dryRun?: boolean | undefined
 }
@@ -58,18 +55,21 @@ export interface EditResult {
   readonly differences: readonly CharacterChange[]
   /** True if an earlier request with this id has counted, so this request has changed nothing. */
   readonly isRepeated: boolean
+  /** Only from a `dryRun` of `change`: what looks like a typo, such as a string in place of a number. The console asks about these. */
+  readonly warnings?: readonly string[]
 }
 
 export interface CharacterEdits {
   /** A character, and its earlier saves with their differences. */
   history(account: string, options?: Pick<EditOptions, 'character'>): Promise<CharacterHistory>
   /**
-   * Makes all changes or none. The room of an online player applies them, and the player plays on.
+   * Makes all changes or none. The room of an online player applies them and calls `onCharacterEdit`, and the player
+   * plays on. This resolves when the database has the changed character.
    *
    *     await server.accounts?.change('ann', [{ path: 'gold', add: 100 }], { id: 'ticket-17' })
    *
    * It rejects with `BAD_STATE` if a value is not what a change expects, and with the game's own error for data that the
-   * game refuses. After `NOT_READY`, repeat it with the same `id`.
+   * game refuses. After `NOT_READY`, as while the room is paused, the edit may still be pending: repeat it only with its `id`.
    */
   change(account: string, changes: readonly CharacterChange[], options?: EditOptions): Promise<EditResult>
   /** Replaces a character by a save of its `history`. An online player leaves with `ROOM_LOST`, and `keepPlaying` joins again.
@@ -84,7 +84,7 @@ type Parts = Pick<AccountContext, 'database' | 'timer' | 'games' | 'onScores' | 
 type Operator = Parts & { readonly by: string }
 type MakeEdit = (kind: CharacterValidator, history: History) => Edited
 
-const DROPPED = { code: 'BAD_STATE', text: 'the change was refused, and an operator has dropped it.' } as const
+const DROPPED = { code: 'BAD_STATE', text: 'an operator has dropped the change.' } as const
 /** Between saves of this length, ticks may run. */
 const LONG_TEXT = 4_096
 /** A new list item is compared with those in this many earlier saves. */
@@ -153,10 +153,10 @@ async function find({ database, games }: Parts, account: string, name: string | 
 /** Finds the character, and checks the request against its last save. `preview` is undefined if the id is used. */
 async function begin(parts: Operator, action: string, account: string, options: EditOptions, make: MakeEdit) {
   const { database, record, by } = parts
-  const { character, id = randomUUID(), force } = options
+  const { character, id = randomUUID() } = options
   checked(id, 'id')
   const { kind, key, read } = await find(parts, account, character)
-  const row = { id: editRowId(key, id), owner: key }
+  const row = { id: idOfEdit(key, id), owner: key }
   let isKept = false
   async function look(): Promise<Edited | undefined> {
     const history = await read()
@@ -164,18 +164,15 @@ async function begin(parts: Operator, action: string, account: string, options: 
     isKept = history.states.some((state) => state.edit === id)
     if (isKept) return undefined
     // Read after the character, so a change that the character has already is known here.
-    const { state } = await editStatus(database, row)
-    if (state !== 'unknown') return undefined
-    const edited = make(kind, history)
-    if (edited.doubts.length === 0 || force === true) return edited
-    throw new NetError('BAD_ARGUMENT', `${edited.doubts.join('; ')}.`, 'If that is right, force the change.')
+    const { state } = await database.request('deliveryStatus', row)
+    return state === 'unknown' ? make(kind, history) : undefined
   }
   function note(outcome: string, changed: readonly CharacterChange[]) {
     const names = new Set(changed.map(({ path }) => path[0]))
     const entry = { by, action, account, detail: `${outcome}id ${id}: ${[...names].join(', ')}` }
     // Only the database gets values, because the log outlasts an erasure. Short ones come first, as the entry may be truncated.
     const values = changed.map(changeText).sort((a, b) => a.length - b.length)
-    const scope = `${entry.detail} of ${nameOf(kind.definition)}${force === true ? ', forced' : ''}`
+    const scope = `${entry.detail} of ${nameOf(kind.definition)}`
     return record.add(entry, { ...entry, detail: [scope, ...values].join('; ') })
   }
   const preview = await look()
@@ -188,37 +185,41 @@ async function change(
   changes: readonly CharacterChange[],
   options: EditOptions,
 ): Promise<EditResult> {
-  const { database, timer } = parts
-  const { id, kind, row, note, preview, isInHistory } = await begin(
-    parts,
-    'change',
-    account,
-    options,
-    (kind, { now, states }) =>
-      kind.change(now, changes, (options.strict ?? true) ? states.slice(-EXAMPLE_SAVES) : undefined),
-  )
+  const { database } = parts
+  let warnings: readonly string[] = []
+  const make: MakeEdit = (kind, { now, states }) => {
+    const edited = kind.change(now, changes)
+    if (options.dryRun === true) warnings = kind.warningsOf(now, edited, states.slice(-EXAMPLE_SAVES))
+    return edited
+  }
+  const { id, kind, row, note, preview, isInHistory } = await begin(parts, 'change', account, options, make)
   const expected = preview?.differences ?? []
-  if (options.dryRun === true) return { differences: expected, isRepeated: preview === undefined }
+  if (options.dryRun === true)
+    return { differences: expected, isRepeated: preview === undefined, ...(warnings.length > 0 && { warnings }) }
   const data = preview && JSON.stringify(packEdit(id, kind.version, changes))
   let isRepeated = data === undefined
-  const unconfirmed = async (error?: unknown): Promise<never> => {
+  const unconfirmed = async (error?: unknown, problem?: string): Promise<never> => {
     if (error instanceof NetError && error.code !== 'NOT_READY') throw error
     if (!isRepeated) await note('not confirmed, ', expected)
-    throw notConfirmed(id)
+    throw notConfirmed(id, problem)
   }
   await parts.resumeStored?.()
   if (data !== undefined) {
-    const delivery = { ...row, account, name: EDIT, data, answer: '{}', fingerprint: '' }
+    const delivery = { ...row, account, handler: null, data, fingerprint: '' }
     isRepeated = (await addDelivery(parts, delivery).catch(unconfirmed)) !== 'added'
   }
-  const { state, outcome } = await awaitEdit(database, timer, kind, row).catch(unconfirmed)
+  const offline = { isEdit: true, contentOf: withPendingEdits.bind(undefined, database, kind) }
+  const status = await awaitDelivery(parts, row, offline).catch(unconfirmed)
+  const { state, outcome } = status
+  if (isUnsettled(status))
+    return unconfirmed(undefined, `the change is stored, but the room that has the character has not saved it yet.`)
   // Another request with this id has got the refusal.
-  if (state === 'pending' || (state === 'unknown' && !isInHistory)) return unconfirmed()
+  if (state === 'unknown' && !isInHistory) return unconfirmed()
   const { differences: applied = expected, refusal = DROPPED } = outcomeOf(outcome)
+  const isRefused = state === 'refused' || state === 'dropped'
   // If this is lost, the next request with the id, or the sweep, deletes the outcome.
-  if (state === 'refused' || outcome !== null)
-    await database.request('forgetEdit', { id: row.id, outcome }).catch(() => {})
-  if (state === 'refused') throw new NetError(refusal.code, refusal.text)
+  if (isRefused || outcome !== null) await database.request('forgetEdit', { id: row.id, outcome }).catch(() => {})
+  if (isRefused) throw new NetError(refusal.code, refusal.text)
   parts.onScores?.()
   if (!isRepeated) await note('', applied)
   return { differences: isRepeated ? [] : applied, isRepeated }
@@ -244,7 +245,7 @@ async function goBack(parts: Operator, account: string, serial: number, options:
       isSent = false
       edited = await look()
       isSent = edited !== undefined
-      return edited && { ...edited.content, edit: id, outbox: { added: [], removed: [], receipts: [row.id] } }
+      return edited && { ...edited.content, edit: id, receipt: row.id }
     },
   }).catch(async (error: unknown) => {
     if (!isSent) throw error
@@ -262,7 +263,7 @@ async function goBack(parts: Operator, account: string, serial: number, options:
   return result()
 }
 
-function notConfirmed(id: string): NetError {
+function notConfirmed(id: string, problem = 'the database has not confirmed the change.'): NetError {
   const remedy = `It counts whole or not at all, perhaps only at the player's next join. Repeat it with the id "${id}".`
-  return new NetError('NOT_READY', 'the database has not confirmed the change.', remedy)
+  return new NetError('NOT_READY', problem, remedy)
 }

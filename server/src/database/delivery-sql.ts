@@ -1,45 +1,82 @@
-/** The SQL of deliveries. They and their receipts are rows of the outbox. */
+/** The SQL of deliveries and their receipts. delivery-migration.ts describes the columns. */
 import {
-  ANY_GAME,
-  APPLIED,
   type DeliveryOperations,
+  type DeliveryStatus,
   MAX_PENDING_DELIVERIES,
   RECEIPT_DAYS,
 } from '../store/delivery-api.ts'
-import { FINISHED_DAYS } from '../store/outbox-api.ts'
-import { effectsOf, hash, IS_WAITING_DELIVERY } from './outbox-sql.ts'
-import { OUTBOX } from './outbox-table.ts'
-import { type Statements, type Transactions, tableOf } from './transaction.ts'
+import type { RowChange } from '../store/store-api.ts'
+import { hash } from './outbox-sql.ts'
+import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
+
+type StatusRow = Omit<DeliveryStatus, 'isHeld'> & { readonly run: string | null }
 
 const listed = (list: string) => `(SELECT value FROM jsonb_array_elements_text(${list}))`
-const ofOwner = (column: string) => `(SELECT ${column} FROM tickmesh_saved WHERE key = own.owner)`
-const COLUMNS = 'id, state, game, room, name, data, digest, origin, serial, added_ms, due_ms'
-/** The sweep deletes a finished row `FINISHED_DAYS` after its `due_ms`. */
-const RECEIPT_DUE = `:now + ${(RECEIPT_DAYS - FINISHED_DAYS) * 86_400_000}`
-const receiptRow = (id: string, digest: string) =>
-  `${id}, 'finished', '${ANY_GAME}', '', '', '', ${digest}, '', 0, :now, ${RECEIPT_DUE}`
-/** A delivery may wait for longer than its receipt stays. */
-const KNOWN = `SELECT digest FROM ${OUTBOX} WHERE id IN (:id, :receipt)`
-const IS_REFUSED = `(COALESCE(state, '') = 'parked' AND substr(outcome, 1, ${APPLIED.length}) <> :applied
-  OR COALESCE(state, '') = 'finished' AND outcome IS NULL)`
+const HOLDER = '(SELECT run FROM tickmesh_saved WHERE key = own.owner)'
+const RECEIPT_MS = RECEIPT_DAYS * 86_400_000
+/** `COALESCE` keeps the database from searching by the state, where the id or the owner is more selective. */
+const STATE = `COALESCE(own.state, '')`
+const IS_PENDING = `${STATE} = 'pending'`
+const IS_UNSETTLED = `${STATE} IN ('pending', 'dropping')`
+const LISTED_STATES = `('pending', 'dropping', 'refused')`
+/** A delivery may wait for longer than its receipt is kept. */
+const KNOWN = `SELECT digest FROM tickmesh_receipts WHERE hash = :receipt
+  UNION ALL SELECT digest FROM tickmesh_deliveries WHERE id = :id`
+const ENTRIES = `SELECT id, owner, handler, data, state, outcome, :now - added_ms AS "ageMs" FROM tickmesh_deliveries AS own`
+const PAGE = 'ORDER BY added_ms, serial, id LIMIT :limit OFFSET :skip'
 
-/** A receipt outlasts the erasure of its account, so it has only hashes. */
-export const receiptOf = (id: string) => `receipt:${hash(id)}`
+/** Like the character's content, its deliveries are written only while the save session holds its row. */
+const ifHeld = (list: string) =>
+  `(SELECT * FROM ${tableOf(list, { id: 'text', state: 'text', outcome: 'text', key: 'text', hold: 'bigint' })} AS given
+    WHERE EXISTS (SELECT 1 FROM tickmesh_saved AS saved WHERE saved.key = given.key AND saved.hold = given.hold AND COALESCE(saved.run, '') = :run))`
 
-/** A step of a save. Needs the parameter `receipts`, a list of `{ id }`. */
-export const ADD_RECEIPTS: Statements['steps'][number] = `INSERT INTO ${OUTBOX} (${COLUMNS})
-  SELECT ${receiptRow('given.id', `'${hash('')}'`)} FROM ${tableOf(':receipts', { id: 'text' })} AS given WHERE true ON CONFLICT DO NOTHING`
+/** Steps of a save, before it frees its rows. */
+export const DELIVERIES_OF_SAVE = {
+  parameters: { settled: 'list', receipts: 'list', settles: 'number' },
+  derive(rows: readonly RowChange[]) {
+    const settled = rows.flatMap(
+      ({ key, hold, content }) => content?.settled?.map((one) => ({ ...one, key, hold })) ?? [],
+    )
+    const receipts = rows.flatMap(({ key, hold, content }) =>
+      content?.receipt ? { id: hash(content.receipt), key, hold } : [],
+    )
+    return { settled, receipts, settles: settled.length + receipts.length }
+  },
+  steps: [
+    { as: 'settling', sql: 'SELECT 1 AS changes WHERE :settles > 0' },
+    ...[
+      `DELETE FROM tickmesh_deliveries AS own WHERE ${IS_UNSETTLED}
+       AND id IN (SELECT id FROM ${ifHeld(':settled')} AS held WHERE state = 'applied' AND outcome IS NULL)`,
+      `UPDATE tickmesh_deliveries AS own SET state = held.state, outcome = held.outcome
+       FROM ${ifHeld(':settled')} AS held WHERE own.id = held.id AND ${IS_UNSETTLED}`,
+      `INSERT INTO tickmesh_receipts (hash, digest, expires_ms)
+       SELECT id, '${hash('')}', :now + ${RECEIPT_MS} FROM ${ifHeld(':receipts')} AS held WHERE true ON CONFLICT DO NOTHING`,
+    ].map((sql) => ({ as: 'settlements', needs: 'settling', sql: `${sql} RETURNING 1 AS done` })),
+  ],
+} as const
+
+/** For `take`. */
+export const ANY_PENDING_DELIVERY = `SELECT 1 AS found FROM tickmesh_deliveries AS own WHERE owner = :key AND ${IS_PENDING} LIMIT 1`
 
 /** For a renewal. Needs the parameter `runs`. The first step spares a game without deliveries the look at each row. */
 export const WAITING_DELIVERIES: Statements['steps'] = [
-  { as: 'answered', sql: `SELECT 1 AS found FROM ${OUTBOX} WHERE state = 'answered' ORDER BY due_ms DESC LIMIT 1` },
+  {
+    as: 'unsettled',
+    sql: `SELECT 1 AS found FROM tickmesh_deliveries WHERE state IN ('pending', 'dropping') ORDER BY state DESC, added_ms DESC LIMIT 1`,
+  },
   {
     as: 'deliveries',
-    needs: 'answered',
-    sql: `SELECT ${ofOwner('run')} AS run, owner AS key, name, COUNT(*) AS count FROM ${OUTBOX} AS own
-          WHERE owner IN (SELECT key FROM tickmesh_saved WHERE run IN ${listed(':runs')} AND run IS NOT NULL)
-            AND owner IS NOT NULL AND ${IS_WAITING_DELIVERY} GROUP BY owner, name`,
+    needs: 'unsettled',
+    sql: `SELECT ${HOLDER} AS run, owner AS key, handler, CASE WHEN state = 'dropping' THEN id END AS dropping, COUNT(*) AS count
+          FROM tickmesh_deliveries AS own WHERE ${IS_UNSETTLED}
+          AND owner IN (SELECT key FROM tickmesh_saved WHERE run IN ${listed(':runs')} AND run IS NOT NULL) GROUP BY owner, handler, 4`,
   },
+]
+
+export const FORGET_OLD_DELIVERIES = [
+  'DELETE FROM tickmesh_receipts WHERE hash IN (SELECT hash FROM tickmesh_receipts WHERE expires_ms < :now LIMIT 20000)',
+  `DELETE FROM tickmesh_deliveries WHERE id IN
+   (SELECT id FROM tickmesh_deliveries WHERE state IN ('applied', 'dropped') AND added_ms < :now - ${RECEIPT_MS} LIMIT 1000)`,
 ]
 
 export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
@@ -49,13 +86,12 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
       receipt: 'text',
       owner: 'text',
       account: 'text',
-      name: 'text',
+      handler: 'text',
       data: 'text',
-      outcome: 'text',
       digest: 'text',
     },
     isDurable: true,
-    derive: ({ id, answer, fingerprint }) => ({ receipt: receiptOf(id), outcome: answer, digest: hash(fingerprint) }),
+    derive: ({ id, fingerprint }) => ({ receipt: hash(id), digest: hash(fingerprint) }),
     steps: [
       // A repeated request must not bring back the row of an erased account.
       { as: 'known', sql: KNOWN, endsIf: 'some' },
@@ -64,22 +100,22 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
        ON CONFLICT (key) DO UPDATE SET wanted = saved.wanted WHERE false`,
       {
         as: 'full',
-        sql: `SELECT 1 AS found FROM ${OUTBOX} AS own WHERE owner = :owner AND ${IS_WAITING_DELIVERY}
+        sql: `SELECT 1 AS found FROM tickmesh_deliveries AS own WHERE owner = :owner AND ${IS_PENDING}
               LIMIT 1 OFFSET ${MAX_PENDING_DELIVERIES - 1}`,
         endsIf: 'some',
       },
       // If two requests with one id overlap, this insert blocks the second until the first has committed.
       {
         as: 'receipts',
-        sql: `INSERT INTO ${OUTBOX} (${COLUMNS}) VALUES (${receiptRow(':receipt', ':digest')}) ON CONFLICT DO NOTHING RETURNING id`,
+        sql: `INSERT INTO tickmesh_receipts (hash, digest, expires_ms) VALUES (:receipt, :digest, :now + ${RECEIPT_MS})
+              ON CONFLICT DO NOTHING RETURNING hash`,
       },
       {
         as: 'added',
         needs: 'receipts',
-        sql: `INSERT INTO ${OUTBOX} (${COLUMNS}, owner, account, outcome)
-              VALUES (:id, 'answered', '${ANY_GAME}', '', :name, :data, :digest, '',
-                (SELECT COALESCE(MAX(serial), 0) + 1 FROM ${OUTBOX} WHERE owner = :owner), :now, :now, :owner, :account, :outcome)
-              RETURNING id`,
+        sql: `INSERT INTO tickmesh_deliveries (id, owner, handler, data, digest, state, serial, added_ms)
+              VALUES (:id, :owner, :handler, :data, :digest, 'pending',
+                (SELECT COALESCE(MAX(serial), 0) + 1 FROM tickmesh_deliveries WHERE owner = :owner), :now) RETURNING id`,
         endsIf: 'some',
       },
       { as: 'known', sql: KNOWN },
@@ -92,54 +128,75 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
     },
   },
   readDeliveries: {
-    parameters: { run: 'text', keys: 'list', names: 'list', skipped: 'list', limit: 'number' },
+    parameters: { run: 'text', keys: 'list', handlers: 'list', skipped: 'list', limit: 'number' },
     isDurable: false,
     derive: ({ except }) => ({ skipped: except }),
     steps: [
       {
         as: 'deliveries',
-        sql: `SELECT id, game, room, name, data, owner, outcome, added_ms, serial
-              FROM ${OUTBOX} AS own WHERE owner IN ${listed(':keys')} AND owner IS NOT NULL AND ${ofOwner('run')} = :run
-                AND ${IS_WAITING_DELIVERY} AND COALESCE(name, '') IN ${listed(':names')} AND own.id NOT IN ${listed(':skipped')}
-              ORDER BY added_ms, serial LIMIT :limit`,
+        sql: `SELECT id, owner, handler, data FROM tickmesh_deliveries AS own
+              WHERE owner IN ${listed(':keys')} AND ${HOLDER} = :run AND ${IS_PENDING}
+                AND (handler IS NULL OR handler IN ${listed(':handlers')}) AND own.id NOT IN ${listed(':skipped')}
+              ORDER BY serial, owner LIMIT :limit`,
       },
     ],
-    result: ({ deliveries }) => effectsOf(deliveries),
+    result: ({ deliveries }) => typed(deliveries),
   },
-  editStatus: {
-    parameters: { id: 'text', receipt: 'text', owner: 'text', silentMs: 'number', applied: 'text' },
+  deliveryStatus: {
+    parameters: { id: 'text', receipt: 'text', owner: 'text' },
     isDurable: false,
-    derive: ({ id }) => ({ receipt: receiptOf(id), applied: APPLIED }),
+    derive: ({ id }) => ({ receipt: hash(id) }),
     steps: [
+      // One statement sees both tables at one moment. A receipt without its delivery means that it was applied.
       {
-        as: 'rows',
-        sql: `SELECT id, state, outcome, CASE WHEN ${IS_REFUSED} THEN 1 ELSE 0 END AS refused FROM ${OUTBOX} WHERE id IN (:id, :receipt)`,
-      },
-      {
-        as: 'holders',
-        sql: `SELECT id FROM tickmesh_runs WHERE id = (SELECT run FROM tickmesh_saved WHERE key = :owner) AND seen_ms > :now - :silentMs`,
+        as: 'status',
+        sql: `SELECT COALESCE((SELECT state FROM tickmesh_deliveries WHERE id = :id),
+                  (SELECT 'applied' FROM tickmesh_receipts WHERE hash = :receipt), 'unknown') AS state,
+                (SELECT outcome FROM tickmesh_deliveries WHERE id = :id) AS outcome,
+                (SELECT run FROM tickmesh_saved WHERE key = :owner) AS run`,
       },
     ],
-    result({ rows = [], holders = [] }, { id }) {
-      const [row, isHeld] = [rows.find((one) => one.id === id), holders.length > 0]
-      if (row === undefined && rows.length > 0) return { state: 'applied', outcome: null, isHeld }
-      if (row === undefined) return { state: 'unknown', outcome: null, isHeld }
-      if (row.state === 'answered') return { state: 'pending', outcome: null, isHeld }
-      const outcome = row.outcome === null ? null : String(row.outcome)
-      return { state: row.refused === 1 ? 'refused' : 'applied', outcome, isHeld }
+    result({ status }) {
+      const [{ state = 'unknown', outcome = null, run = null } = {}] = typed<StatusRow>(status)
+      return { state, outcome, isHeld: run !== null }
     },
   },
   forgetEdit: {
-    parameters: { id: 'text', receipt: 'text', outcome: 'text', applied: 'text' },
+    parameters: { id: 'text', receipt: 'text', outcome: 'text' },
     isDurable: true,
-    derive: ({ id, outcome }) => ({ receipt: receiptOf(id), outcome: outcome ?? '', applied: APPLIED }),
+    derive: ({ id, outcome }) => ({ receipt: hash(id), outcome: outcome ?? '' }),
     steps: [
+      `DELETE FROM tickmesh_deliveries AS own WHERE id = :id AND outcome = :outcome AND ${STATE} = 'applied'`,
       {
         as: 'refused',
-        sql: `DELETE FROM ${OUTBOX} WHERE id = :id AND COALESCE(outcome, '') = :outcome AND ${IS_REFUSED} RETURNING id`,
+        sql: `DELETE FROM tickmesh_deliveries AS own
+              WHERE id = :id AND COALESCE(outcome, '') = :outcome AND ${STATE} IN ('refused', 'dropped') RETURNING id`,
+        endsIf: 'none',
       },
-      { as: 'receipts', needs: 'refused', sql: `DELETE FROM ${OUTBOX} WHERE id = :receipt RETURNING id` },
-      `DELETE FROM ${OUTBOX} WHERE id = :id AND outcome = :outcome AND COALESCE(state, '') <> 'answered'`,
+      'DELETE FROM tickmesh_receipts WHERE hash = :receipt',
+    ],
+    result: () => null,
+  },
+  listDeliveries: {
+    parameters: { account: 'text', skip: 'number', limit: 'number' },
+    isDurable: false,
+    steps: [
+      {
+        as: 'entries',
+        sql: `${ENTRIES} WHERE owner IN (SELECT key FROM tickmesh_saved WHERE account = :account)
+              AND ${STATE} IN ${LISTED_STATES} ${PAGE}`,
+        endsIf: 'some',
+      },
+      { as: 'entries', sql: `${ENTRIES} WHERE :account IS NULL AND state IN ${LISTED_STATES} ${PAGE}` },
+    ],
+    result: ({ entries }) => typed(entries),
+  },
+  dropDelivery: {
+    parameters: { id: 'text' },
+    isDurable: true,
+    steps: [
+      `UPDATE tickmesh_deliveries AS own SET state = CASE WHEN state = 'pending' THEN 'dropping' ELSE 'dropped' END
+       WHERE id = :id AND ${STATE} IN ('pending', 'refused')`,
     ],
     result: () => null,
   },

@@ -1,6 +1,5 @@
 /** The SQL of the outbox. In PostgreSQL, claims overlap, so each skips the rows that another transaction has locked. */
 import { createHash } from 'node:crypto'
-import { ANY_GAME, DELIVERIES_AT_JOIN } from '../store/delivery-api.ts'
 import {
   type ClaimedEffect,
   FINISHED_DAYS,
@@ -74,7 +73,7 @@ const ADD_EFFECTS = `INSERT INTO ${OUTBOX} AS own (${EFFECT}, origin, digest, sl
     .map((column) => `${column} = excluded.${column}`)
     .join(', ')}
   WHERE own.digest <> excluded.digest AND own.state <> 'running'`
-const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = CASE WHEN given.error IS NULL THEN 'finished' ELSE 'parked' END,
+const PARK_ANSWERS = `UPDATE ${OUTBOX} AS own SET state = 'parked',
     parked_because = 'answer', outcome = given.answer, error = given.error, due_ms = :now
   FROM ${tableOf(':unhandled', { id: 'text', answer: 'text', error: 'text' })} AS given
   WHERE own.id = given.id AND COALESCE(own.owner, '') <> ''`
@@ -89,11 +88,8 @@ export const EFFECTS_OF_SAVE = {
     PARK_ANSWERS,
   ],
 } as const satisfies Pick<Statements, 'parameters' | 'steps'>
-export const IS_WAITING_DELIVERY = `own.game = '${ANY_GAME}' AND COALESCE(own.state, '') = 'answered'`
-const OWNED = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'parked' THEN 1 END AS parked, added_ms, serial
+export const OWNED_EFFECTS = `SELECT ${EFFECT}, outcome, CASE WHEN state = 'parked' THEN 1 END AS parked, added_ms, serial
   FROM ${OUTBOX} AS own WHERE owner = :key`
-export const OWNED_EFFECTS = `${OWNED} AND game <> '${ANY_GAME}' UNION ALL
-  SELECT * FROM (${OWNED} AND ${IS_WAITING_DELIVERY} ORDER BY added_ms, serial LIMIT ${DELIVERIES_AT_JOIN}) AS deliveries`
 
 /** For characters that are about to be deleted. Their pending effects are still delivered, but no answer is kept. */
 export function disownEffects(keys: string): string[] {

@@ -1,5 +1,5 @@
-/** The table of the outbox. It is no counted addition, because a stored database may have the count without the table. */
-export const OUTBOX = 'tickmesh2_outbox'
+/** The table of the outbox. A released migration creates it, so a change needs a new migration. */
+export const OUTBOX = 'tickmesh_outbox'
 
 export const IS_ACTIVE = `state IN ('waiting', 'running')`
 export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
@@ -13,7 +13,7 @@ export const IS_PENDING = `state IN ('waiting', 'running', 'parked')`
  * - `key` is JSON, because a text column cannot hold NUL.
  * - `slot` is a hash of `key`, which may be too long for an index. `serial` orders the effects of a slot.
  */
-export const CREATE_OUTBOX = `CREATE TABLE ${OUTBOX} (
+export const createOutbox = (name: string) => `CREATE TABLE IF NOT EXISTS ${name} (
     id text COLLATE "C" PRIMARY KEY,
     state text NOT NULL,
     game text COLLATE "C" NOT NULL,
@@ -36,6 +36,6 @@ export const CREATE_OUTBOX = `CREATE TABLE ${OUTBOX} (
     parked_because text,
     error text
   );
-  CREATE INDEX ${OUTBOX}_due ON ${OUTBOX} (state, due_ms);
-  CREATE INDEX ${OUTBOX}_slot ON ${OUTBOX} (slot) WHERE slot IS NOT NULL;
-  CREATE INDEX ${OUTBOX}_owner ON ${OUTBOX} (owner) WHERE owner IS NOT NULL`
+  CREATE INDEX IF NOT EXISTS ${name}_due ON ${name} (state, due_ms);
+  CREATE INDEX IF NOT EXISTS ${name}_slot ON ${name} (slot) WHERE slot IS NOT NULL;
+  CREATE INDEX IF NOT EXISTS ${name}_owner ON ${name} (owner) WHERE owner IS NOT NULL`

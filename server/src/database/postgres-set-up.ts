@@ -2,13 +2,12 @@
  * The statements with which each server brings PostgreSQL's tables and procedures up to date, in one transaction.
  *
  * A backup holds a read lock on every table, perhaps for hours. A statement that waits for an `ACCESS EXCLUSIVE` lock would
- * make all saves queue behind it. So none does: an addition that alters a table is left for a later attempt.
+ * make all saves queue behind it. So none does: a migration that alters a table is left for a later attempt.
  */
 import { closeToPublic } from '../store-client/postgres-revoke-public.ts'
 import { BATCHED } from './connection-pool-queue.ts'
 import { POSTGRES_GUEST_TRIGGERS } from './guest-triggers.ts'
-import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
-import { dropRetiredInPostgres } from './retired-objects.ts'
+import { OUTBOX } from './outbox-table.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import { batchOf, type Procedure, procedureOf } from './stored-procedures.ts'
 import { ADDITIONS, CREATE_META, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
@@ -32,19 +31,18 @@ const REQUIRE_OWNER = `IF NOT pg_has_role((SELECT relowner FROM pg_class WHERE o
 const grantsOn = (table: string) => `SELECT grantee, privilege_type FROM pg_class,
   aclexplode(COALESCE(relacl, acldefault('r', relowner))) WHERE oid = '${table}'::regclass`
 /**
- * Gives the new outbox to the users of the older tables, including their owner, so an upgrade needs no GRANT. A role that
+ * Gives the tables of format 2 to the users of the older tables, including their owner, so an upgrade needs no GRANT. A role that
  * may only read the saves gets nothing. The role 0 is PUBLIC.
  */
-const COPY_GRANTS = `EXECUTE COALESCE((SELECT string_agg(format('GRANT %s ON ${OUTBOX} TO %s', privilege_type,
+const COPY_GRANTS = `EXECUTE COALESCE((SELECT string_agg(format('GRANT %s ON ${OUTBOX}, tickmesh_deliveries, tickmesh_receipts TO %s', privilege_type,
     CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END), '; ')
   FROM (${grantsOn('tickmesh_saved')} INTERSECT ${grantsOn('tickmesh_runs')}) AS grants), '')`
 
-const IS_COMPLETE = `(${READ_ADDITIONS}) >= ${ADDITIONS.length}`
+const IS_COMPLETE = `((${READ_FORMAT}) >= ${MIGRATIONS.length} AND (${READ_ADDITIONS}) >= ${ADDITIONS.length})`
 
 /** The first lock stops only autovacuum. A failed attempt gives its locks back, so saves go on between the attempts. */
-function addition(sql: string, at: number): string {
-  const altered = [...new Set(sql.match(/(?<=ALTER TABLE )\w+/g))]
-  return `IF (${READ_ADDITIONS}) = ${at} THEN
+function withLocks(isDue: string, altered: readonly string[], sql: string): string {
+  return `IF ${isDue} THEN
     ${altered.map((table) => `LOCK TABLE ${table} IN SHARE UPDATE EXCLUSIVE MODE;`).join(' ')}
     FOR attempt IN 1 .. 20 LOOP
       BEGIN
@@ -56,6 +54,17 @@ function addition(sql: string, at: number): string {
       END;
     END LOOP;
   END IF;`
+}
+
+/** Every backup locks `tickmesh_meta`, so that lock stands for all the tables which a migration may change. */
+function migration(sql: string, at: number): string {
+  const isDue = `(${READ_FORMAT}) = ${at}`
+  if (at === 0) return `IF ${isDue} THEN ${sql}; END IF;`
+  return withLocks(isDue, ['tickmesh_meta'], `${REQUIRE_OWNER}; ${sql}; ${COPY_GRANTS}`)
+}
+
+function addition(sql: string, at: number): string {
+  return withLocks(`(${READ_ADDITIONS}) = ${at}`, [...new Set(sql.match(/(?<=ALTER TABLE )\w+/g))], sql)
 }
 
 const procedure = ({ name, create }: Procedure) => `IF to_regproc('${name}') IS NULL THEN ${create}; END IF;`
@@ -72,13 +81,11 @@ export const SET_UP = [
   `DO $all$ BEGIN
     IF to_regclass('tickmesh_meta') IS NULL THEN ${CREATE_META}; END IF;
     IF (${READ_FORMAT}) > ${MIGRATIONS.length} THEN RETURN; END IF;
-    ${MIGRATIONS.map((sql, at) => `IF (${READ_FORMAT}) = ${at} THEN ${sql}; END IF;`).join('\n')}
+    ${MIGRATIONS.map(migration).join('\n')}
     ${ADDITIONS.map(addition).join('\n')}
     IF NOT ${IS_COMPLETE} THEN RETURN; END IF;
-    IF to_regclass('${OUTBOX}') IS NULL THEN ${REQUIRE_OWNER}; ${CREATE_OUTBOX}; ${COPY_GRANTS}; END IF;
     IF NOT EXISTS (${POSTGRES_GUEST_TRIGGERS.find}) THEN ${STOP_SAVES}; ${POSTGRES_GUEST_TRIGGERS.create}; END IF;
     ${[...PROCEDURES.values()].map(procedure).join('\n')}
-    ${dropRetiredInPostgres(STOP_SAVES)}
   END $all$`,
   ...CLOSE_TO_PUBLIC,
   `SELECT (${READ_FORMAT}), NOT ${IS_COMPLETE} AS "waitsForBackup"`,

@@ -10,6 +10,7 @@ import {
   type Queued,
   type QueueHost,
 } from './connection-pool-queue.ts'
+import { FORMER_OUTBOX } from './delivery-migration.ts'
 import { BATCH_PROCEDURE, PROCEDURES, SET_UP, SET_UP_MS } from './postgres-set-up.ts'
 import { TRANSACTIONS } from './sql-statements.ts'
 import { batchCallOf, type Call, callOf } from './stored-procedures.ts'
@@ -25,9 +26,10 @@ const WAITS_FOR_BACKUP = 'a backup or another long query is reading the tables, 
 const SWEEP_MS = 10_000
 
 /** A migration builds indexes, so it gets another second for each megabyte of its tables. */
-const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))) / 1000 AS ms`
+const READ_EXTRA_MS = `SELECT (pg_relation_size(to_regclass('tickmesh_scores')) + pg_relation_size(to_regclass('tickmesh_saved'))
+  + COALESCE(pg_relation_size(to_regclass('${FORMER_OUTBOX}')), 0)) / 1000 AS ms`
 
-const TABLES = [...new Set(JSON.stringify(TRANSACTIONS).match(/tickmesh2?_\w+/g))]
+const TABLES = [...new Set(JSON.stringify(TRANSACTIONS).match(/tickmesh_\w+/g))]
 const DENIED_TABLE = `SELECT 'table ' || relname FROM pg_class, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS needed
   WHERE relname = ANY ('{${TABLES}}') AND relkind = 'r' AND pg_table_is_visible(oid)
   AND (row_security_active(oid) OR NOT has_table_privilege(oid, needed))`

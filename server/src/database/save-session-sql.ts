@@ -17,7 +17,7 @@ import {
   type Wanted,
 } from '../store/store-api.ts'
 import { PIECE_LETTERS } from '../store/world-pieces.ts'
-import { ADD_RECEIPTS, receiptOf, WAITING_DELIVERIES } from './delivery-sql.ts'
+import { ANY_PENDING_DELIVERY, DELIVERIES_OF_SAVE, WAITING_DELIVERIES } from './delivery-sql.ts'
 import { ERASURES_OF_SAVE } from './erasure-sql.ts'
 import { EFFECTS_OF_SAVE, effectRows, effectsOf, OWNED_EFFECTS } from './outbox-sql.ts'
 import { ADD_BLAME, liftBlame, READ_BLAME } from './row-blame-sql.ts'
@@ -129,13 +129,11 @@ function outboxChanges(rows: readonly RowChange[], effects: readonly OutboxEffec
   const owned = rows.flatMap(({ hold, content }) => content?.outbox?.added.map((effect) => ({ ...effect, hold })) ?? [])
   const removed = rows.flatMap(({ content }) => content?.outbox?.removed ?? [])
   const unhandled = rows.flatMap(({ content }) => content?.outbox?.failed ?? [])
-  const receipts = rows.flatMap(({ content }) => content?.outbox?.receipts ?? []).map((id) => ({ id: receiptOf(id) }))
   return {
-    receipts,
     effects: effectRows([...effects, ...owned]),
     removed,
     unhandled,
-    hasEffects: effects.length + owned.length + removed.length + unhandled.length + receipts.length,
+    hasEffects: effects.length + owned.length + removed.length + unhandled.length,
   }
 }
 
@@ -211,10 +209,11 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
               WHERE saved.key = :key AND ${IS_OWN_SCORE}`,
       },
       { as: 'effects', sql: OWNED_EFFECTS },
+      { as: 'deliveries', sql: ANY_PENDING_DELIVERY },
       liftBlame(':edits = 1'),
       { as: 'blames', sql: READ_BLAME },
     ],
-    result({ homes, rows, cut = [], scores = [], effects = [], blames }) {
+    result({ homes, rows, cut = [], scores = [], effects = [], deliveries = [], blames }) {
       const [blame] = typed<RowBlame>(blames)
       const [home] = typed<{ value: string }>(homes)
       if (home !== undefined) return { kind: 'elsewhere', region: home.value }
@@ -226,6 +225,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         ...(cut.length > 0 && { isCut: true as const }),
         ...(scores.length > 0 && { scores: typed<Score>(scores) }),
         ...(effects.length > 0 && { effects: effectsOf<OwnedEffect>(effects) }),
+        ...(deliveries.length > 0 && { hasDeliveries: true as const }),
         ...(blame && { blame }),
       }
     },
@@ -242,8 +242,8 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       freed: 'list',
       reclaims: 'list',
       mayReclaim: 'number',
-      receipts: 'list',
       seated: 'list',
+      ...DELIVERIES_OF_SAVE.parameters,
       ...EFFECTS_OF_SAVE.parameters,
       ...PIECES_OF_SAVE.parameters,
     },
@@ -251,6 +251,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
     derive: ({ rows, reclaims, effects = [], seated }) => ({
       seated: ERASURES_OF_SAVE.derive(seated),
       ...outboxChanges(rows, effects),
+      ...DELIVERIES_OF_SAVE.derive(rows),
       ...PIECES_OF_SAVE.derive(rows),
       reclaims: reclaims ?? [],
       mayReclaim: reclaims === undefined ? 0 : 1,
@@ -322,9 +323,9 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
          SELECT scores.account, board FROM ${BOARDS} AS given CROSS JOIN tickmesh_saved AS saved CROSS JOIN tickmesh_scores AS scores
          WHERE ${IS_OWN_LOCK} AND ${IS_OWN_SCORE} AND is_removed = 0 AND (board IN (SELECT value FROM jsonb_array_elements_text(given.deleted))
            OR given.boards IS NOT NULL AND board NOT IN (SELECT value FROM jsonb_array_elements_text(given.boards))))`,
+      ...DELIVERIES_OF_SAVE.steps,
       `UPDATE tickmesh_saved AS saved SET run = NULL FROM ${FREED} AS given WHERE ${IS_OWN_LOCK}`,
       ...EFFECTS_OF_SAVE.steps,
-      ADD_RECEIPTS,
     ],
     result({ tombstones, gone = [], before, missing = [], erasures = [], fenced }, { id, seated }) {
       const lastSave = (tombstones?.[0] ?? before?.[0])?.save

@@ -1,7 +1,7 @@
 import { EARLIER_DAYS, type Operation } from '../store/store-api.ts'
 import { ACCOUNT_SQL } from './account-sql.ts'
 import { OPERATOR_SQL } from './admin-sql.ts'
-import { DELIVERY_SQL } from './delivery-sql.ts'
+import { DELIVERY_SQL, FORGET_OLD_DELIVERIES } from './delivery-sql.ts'
 import { HANDOVER_SQL } from './deploy-handover-sql.ts'
 import { FORGET_PASSERS_BY, GUEST_SQL } from './guest-sql.ts'
 import { BOARD_SQL } from './leaderboard-sql.ts'
@@ -45,6 +45,7 @@ export const SWEEP: Statements = {
      WHERE (key, serial) IN (SELECT key, serial FROM tickmesh_earlier WHERE at_ms < :now - ${EARLIER_DAYS * DAY_MS} LIMIT 1000)`,
     FORGET_PASSERS_BY,
     FORGET_FINISHED_EFFECTS,
+    ...FORGET_OLD_DELIVERIES,
     FORGET_OLD_BLAME,
   ],
 }

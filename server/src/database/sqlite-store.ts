@@ -2,8 +2,6 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite'
 import type { Answer, Given, Operation, Store } from '../store/store-api.ts'
 import { SQLITE_GUEST_TRIGGERS } from './guest-triggers.ts'
-import { CREATE_OUTBOX, OUTBOX } from './outbox-table.ts'
-import { DROP_RETIRED_IN_SQLITE } from './retired-objects.ts'
 import { SWEEP, TRANSACTIONS } from './sql-statements.ts'
 import { ADDITIONS, CREATE_META, checkFormat, MIGRATIONS, READ_ADDITIONS, READ_FORMAT } from './table-schema.ts'
 import { failure } from './thread-messages.ts'
@@ -24,6 +22,7 @@ export interface SqliteRequest<Name extends Operation = Operation> {
 function translated(sql: string): string {
   return sql
     .replace(/ FOR UPDATE( SKIP LOCKED)?| COLLATE "\w+"/g, '')
+    .replace(/(DROP TRIGGER IF EXISTS \w+) ON \w+/g, '$1')
     .replace(/jsonb_array_elements(_text)?/g, 'json_each')
     .replaceAll('jsonb_agg(jsonb_build_object', 'json_group_array(json_object')
     .replaceAll('AS jsonb', 'AS text')
@@ -54,11 +53,8 @@ export class SqliteStore implements Store {
         for (const migration of MIGRATIONS.slice(format)) sqlite.exec(translated(migration))
         const additions = Number(this.query(READ_ADDITIONS)[0]?.additions)
         for (const addition of ADDITIONS.slice(additions)) sqlite.exec(translated(addition))
-        if (this.query('SELECT 1 FROM sqlite_master WHERE name = ?', [OUTBOX]).length === 0)
-          sqlite.exec(translated(CREATE_OUTBOX))
         if (this.query(SQLITE_GUEST_TRIGGERS.find).length === 0) sqlite.exec(SQLITE_GUEST_TRIGGERS.create)
         sqlite.exec(SQLITE_GUEST_TRIGGERS.reopen)
-        sqlite.exec(DROP_RETIRED_IN_SQLITE)
       })
     } catch (error) {
       this.close()

@@ -1,4 +1,5 @@
 /** The tables, in SQL that both databases run. Times are ms since 1970, by the database's clock. */
+import { MOVE_DELIVERIES } from './delivery-migration.ts'
 
 /** Every format has this table. Its row `format` says how many migrations have run. */
 export const CREATE_META = `CREATE TABLE IF NOT EXISTS tickmesh_meta (name text PRIMARY KEY, value text NOT NULL);
@@ -45,6 +46,7 @@ export const MIGRATIONS: readonly string[] = [
   CREATE TABLE tickmesh_bans (subject text PRIMARY KEY, until_ms double precision, reason text NOT NULL);
 
   INSERT INTO tickmesh_meta VALUES ('ban_revision', '0'), ('deleted_hold', '0')`,
+  MOVE_DELIVERIES,
 ].map((sql, at) => `${sql}; UPDATE tickmesh_meta SET value = '${at + 1}' WHERE name = 'format'`)
 
 export const READ_ADDITIONS = `SELECT COALESCE(MAX(CAST(value AS integer)), 0) AS additions FROM tickmesh_meta WHERE name = 'additions'`

@@ -1,5 +1,4 @@
 /** The outbox of the store in memory, and of `OutboxFile`. */
-import { ANY_GAME, DELIVERIES_AT_JOIN } from './delivery-api.ts'
 import {
   type Claim,
   type ClaimedEffect,
@@ -32,7 +31,6 @@ export interface OutboxRow {
 
 const isActive = ({ state }: OutboxRow) => state === 'waiting' || state === 'running'
 export const isPending = (row: OutboxRow) => isActive(row) || row.state === 'parked'
-export const isWaitingDelivery = ({ effect, state }: OutboxRow) => effect.game === ANY_GAME && state === 'answered'
 const isRetriedWithAll = ({ state, parkedBecause }: OutboxRow) =>
   state === 'waiting' || (state === 'parked' && parkedBecause === 'crash')
 const isOrdered = ({ effect }: OutboxRow) => effect.key !== undefined && effect.owner === undefined
@@ -154,7 +152,7 @@ export class MemoryOutbox {
     for (const [id, row] of this.#rows) {
       if (row.state === 'running') row.state = 'waiting'
       // A test's next server may have the same seed, and so give these ids to new effects.
-      if (row.state === 'finished' && row.effect.game !== ANY_GAME) this.#rows.delete(id)
+      if (row.state === 'finished') this.#rows.delete(id)
     }
   }
 
@@ -164,25 +162,17 @@ export class MemoryOutbox {
     for (const { id, answer, error } of failed) {
       const row = this.#rows.get(id)
       if (row !== undefined && row.state !== 'finished')
-        Object.assign(row, {
-          state: error === undefined ? 'finished' : 'parked',
-          parkedBecause: 'answer',
-          answer,
-          error,
-        })
+        Object.assign(row, { state: 'parked', parkedBecause: 'answer', answer, error })
     }
   }
 
   ownedBy(owner: string): OwnedEffect[] {
     const own = [...this.#rows.values()].filter(({ effect, state }) => effect.owner === owner && state !== 'finished')
-    const deliveries = own.filter(isWaitingDelivery).slice(0, DELIVERIES_AT_JOIN)
-    return own
-      .filter((row) => row.effect.game !== ANY_GAME || deliveries.includes(row))
-      .map(({ effect, state, answer }) => ({
-        ...effect,
-        ...(answer !== undefined && { answer }),
-        ...(state === 'parked' && { parked: 1 as const }),
-      }))
+    return own.map(({ effect, state, answer }) => ({
+      ...effect,
+      ...(answer !== undefined && { answer }),
+      ...(state === 'parked' && { parked: 1 as const }),
+    }))
   }
 
   /** Call this when a character is erased. Its pending effects are still delivered, but no answer is kept. */

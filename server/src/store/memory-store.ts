@@ -4,7 +4,7 @@ import type { OperatorOperations } from './admin-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import { retainedStates } from './history-retention.ts'
 import { MemoryDeliveries } from './memory-deliveries.ts'
-import { MemoryOutbox, type OutboxRow } from './memory-outbox.ts'
+import { MemoryOutbox } from './memory-outbox.ts'
 import { LIFTED, MAX_BLAME_LENGTH } from './row-blame.ts'
 import { causeOf, isWorldKey } from './row-key.ts'
 import {
@@ -80,21 +80,14 @@ export class MemoryStore implements Store {
   readonly #results = new Set<string>()
   readonly #bans = new Map<string, { readonly untilMs: number; readonly reason: string }>()
   readonly #erasedMs = new Map<string, number>()
-  readonly #outboxRows = new Map<string, OutboxRow>()
   readonly #outbox = new MemoryOutbox(
     () => this.#nowMs(),
     (key) => this.#nowMs() - (this.#runs.get(this.#rows.get(key)?.run ?? '')?.seenMs ?? -Infinity) < SILENT_MS,
-    this.#outboxRows,
   )
   readonly #deliveries = new MemoryDeliveries({
-    outbox: this.#outboxRows,
     nowMs: () => this.#nowMs(),
     addRow: (key, account) => void this.#rowOf(key, account),
-    holderOf: (key) => {
-      const { run = '' } = this.#rows.get(key) ?? {}
-      const holder = this.#runs.get(run)
-      return holder && { run, seenMs: holder.seenMs }
-    },
+    holderOf: (key) => this.#rows.get(key)?.run,
   })
   #logins: { readonly issuer: string; readonly subject: string; readonly account: string }[] = []
   #banRevision = 0
@@ -166,6 +159,7 @@ export class MemoryStore implements Store {
         data: row.data,
         ...(scores.length > 0 && { scores }),
         ...(effects.length > 0 && { effects }),
+        ...(this.#deliveries.pendingOf([key]).length > 0 && { hasDeliveries: true as const }),
         ...(row.blame !== undefined && { blame: { text: row.blame, nowMs: this.#nowMs() } }),
       }
     },
@@ -199,7 +193,8 @@ export class MemoryStore implements Store {
         if (frees) row.run = undefined
         if (content !== undefined) this.#write(key, row, content)
         if (content?.outbox !== undefined) this.#outbox.change(content.outbox)
-        for (const receipt of content?.outbox?.receipts ?? []) this.#deliveries.addReceipt(receipt)
+        for (const settled of content?.settled ?? []) this.#deliveries.settle(settled)
+        if (content?.receipt !== undefined) this.#deliveries.addReceipt(content.receipt)
       }
       this.#outbox.operations.addEffects({ effects: save.effects ?? [] })
       return 'saved'
@@ -341,6 +336,7 @@ export class MemoryStore implements Store {
       if (rows.map(([, row]) => this.#claim(row, silence)).includes(false)) return 'busy'
       for (const [key] of rows) this.#rows.delete(key)
       for (const [key] of rows) this.#outbox.disown(key)
+      this.#deliveries.erase(account)
       for (const entries of this.#boards.values()) entries.delete(account)
       this.#logins = this.#logins.filter((login) => ![account, NOTED + account].includes(login.account))
       this.#operators?.erased(account)

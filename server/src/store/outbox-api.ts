@@ -65,19 +65,14 @@ export interface OwnedEffect extends OutboxEffect {
 export interface OwnedChanges {
   readonly added: readonly OutboxEffect[]
   readonly removed: readonly string[]
-  /**
-   * Outcomes to store. A row with an `error` is parked until an operator retries or drops it. One without is finished, and
-   * keeps only its outcome: that of an operator's edit, whose caller waits for it.
-   */
+  /** Answers to park, until an operator retries or drops them. */
   readonly failed?: readonly FailedAnswer[] | undefined
-  /** The ids that get a receipt, as if they were deliveries. */
-  readonly receipts?: readonly string[] | undefined
 }
 
-export interface FailedAnswer {
+interface FailedAnswer {
   readonly id: string
   readonly answer: string
-  readonly error?: string | undefined
+  readonly error: string
 }
 
 export interface ClaimedEffect extends OutboxEffect {

@@ -6,7 +6,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import type { OperatorOperations } from './admin-api.ts'
-import type { DeliveryOperations, WaitingDeliveries } from './delivery-api.ts'
+import type { DeliveryOperations, SettledDelivery, WaitingDeliveries } from './delivery-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import type { OutboxEffect, OutboxOperations, OwnedChanges, OwnedEffect } from './outbox-api.ts'
 
@@ -46,6 +46,10 @@ export interface Content {
    * again, because its next room may have handled and removed the effect.
    */
   readonly outbox?: OwnedChanges | undefined
+  /** Only for a character: the deliveries that end with this save. */
+  readonly settled?: readonly SettledDelivery[] | undefined
+  /** Only for a character: an id that gets a receipt, as if it were a delivery. */
+  readonly receipt?: string | undefined
 }
 
 export interface Score {
@@ -131,8 +135,9 @@ export type Taken =
       readonly data: string | null
       readonly isCut?: true
       readonly scores?: readonly Score[]
-      /** The effects in the outbox whose owner this row is, oldest first, if there are any. See `DELIVERIES_AT_JOIN`. */
+      /** The effects in the outbox whose owner this row is, oldest first, if there are any. */
       readonly effects?: readonly OwnedEffect[]
+      readonly hasDeliveries?: true
       /** Only if `blameRow` has named this row lately. */
       readonly blame?: RowBlame
     }

@@ -1,6 +1,5 @@
 /** Seeded bugs in saving. Each wraps a part of the real code, which knows nothing of them. */
 import { SchemaConversion } from '@tickmesh/shared/internal'
-import { OUTBOX } from '../../../server/src/database/outbox-table.ts'
 import type { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { ArrivingCharacters } from '../../../server/src/features/characters/arriving-characters.ts'
 import { CharacterValidator } from '../../../server/src/features/characters/character-validator.ts'
@@ -66,7 +65,7 @@ const RELEASES = { features: ['saves', 'versions'], faults: [], shards: 3, withi
 const EDITS = { features: ['saves', 'operator'], faults: ['crash'], shards: 3, withinSeeds: 20 } as const
 
 const DELIVERIES = { ...EDITS, features: ['saves', 'deliveries'] } as const
-const FORGET_RECEIPTS = `DELETE FROM ${OUTBOX} WHERE id LIKE 'receipt:%'`
+const FORGET_RECEIPTS = 'DELETE FROM tickmesh_receipts'
 
 export const SAVE_MISTAKES: readonly SeededBug[] = [
   {

@@ -6,7 +6,6 @@ import type { loadSqlite } from '../../../server/src/database/sqlite-driver.ts'
 import { SqliteStore } from '../../../server/src/database/sqlite-store.ts'
 import { pieceName } from '../../../server/src/database/world-piece-sql.ts'
 import { SILENT_MS } from '../../../server/src/features/saves/save-lock-timeout.ts'
-import { ANY_GAME } from '../../../server/src/store/delivery-api.ts'
 import type { OutboxEntry } from '../../../server/src/store/outbox-api.ts'
 import { isWorldKey } from '../../../server/src/store/row-key.ts'
 import { isAbsent, recordOf, shardsIn } from '../../../server/src/store/shard-record.ts'
@@ -78,11 +77,11 @@ export class SimDatabase {
     return this.versions.at(-1)?.rows ?? []
   }
 
-  /** The effects that are not finished. Deliveries and edits have checks of their own, and a refused edit stays parked. */
+  /** The effects that are not finished. */
   get outbox(): readonly Pick<OutboxEntry, 'id' | 'name' | 'data' | 'state' | 'error' | 'parkedBecause'>[] {
     const rows =
       this.#sqlite.query(`SELECT id, name, data, state, error, CASE WHEN state = 'parked' THEN parked_because END AS parkedBecause
-      FROM ${OUTBOX} WHERE state <> 'finished' AND game <> '${ANY_GAME}'`)
+      FROM ${OUTBOX} WHERE state <> 'finished'`)
     return rows as unknown as OutboxEntry[]
   }
 

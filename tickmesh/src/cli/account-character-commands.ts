@@ -16,8 +16,6 @@ export const CHARACTER_FLAGS = {
   to: TEXT,
   add: TEXT,
   remove: TEXT,
-  force: FLAG,
-  strict: FLAG,
   yes: FLAG,
 } as const
 
@@ -46,8 +44,8 @@ export const CHARACTER_VERBS = {
   },
   change: {
     takes: 'ID PROPERTY',
-    flags: ['from', 'to', 'add', 'remove', 'force', 'strict', 'character', 'id'],
-    run({ accounts, id, second: path, flags }: Task) {
+    flags: ['from', 'to', 'add', 'remove', 'yes', 'character', 'id'],
+    async run({ accounts, id, second: path, flags }: Task) {
       const [from, to, add, remove] = [flags.from, flags.to, flags.add, flags.remove].map(valueOfFlag)
       if ([to, add, remove].filter((value) => value !== undefined).length !== 1)
         throw new ProjectError('Give one of: --add VALUE, --remove ITEM, or --from OLD --to NEW.')
@@ -57,7 +55,10 @@ export const CHARACTER_VERBS = {
         throw new ProjectError(
           `${written} is not valid JSON. Your shell may have removed its quotes. Write an object as '{"item":"sword"}', and a string as '"[text]"'.`,
         )
-      return edit(flags, (options) => accounts.change(id, [{ path, from, to, add, remove }], options))
+      const change = (options: EditOptions) => accounts.change(id, [{ path, from, to, add, remove }], options)
+      const { warnings } = flags.yes ? {} : await change({ character: flags.character, id: flags.id, dryRun: true })
+      if (warnings === undefined) return edit(flags, change)
+      throw new ProjectError(`Is this a typo? ${warnings.join('; ')}. Nothing was changed. If it is right, add --yes.`)
     },
   },
   'go-back': {
@@ -79,10 +80,10 @@ export async function gamesInFolder() {
 }
 
 async function edit(
-  { character, id = randomUUID(), force, strict }: Task['flags'],
+  { character, id = randomUUID() }: Task['flags'],
   run: (options: EditOptions) => Promise<EditResult>,
 ) {
-  const { differences, isRepeated } = await run({ character, id, force, strict }).catch((error: unknown) => {
+  const { differences, isRepeated } = await run({ character, id }).catch((error: unknown) => {
     if (error instanceof NetError && error.code === 'NOT_READY')
       console.error(`To try again, add --id ${id}. The change then counts only once.`)
     throw error

@@ -7,7 +7,15 @@ import { CHARACTER_FLAGS, CHARACTER_VERBS, gamesInFolder } from './account-chara
 import { printable } from './escape-control-characters.ts'
 import { OPERATOR, recordIn, timer, withDatabase } from './with-database.ts'
 
-const FLAGS = { ...DATABASE_FLAGS, ...CHARACTER_FLAGS, hours: TEXT, reason: TEXT, skip: TEXT, gain: FLAG } as const
+const FLAGS = {
+  ...DATABASE_FLAGS,
+  ...CHARACTER_FLAGS,
+  force: FLAG,
+  hours: TEXT,
+  reason: TEXT,
+  skip: TEXT,
+  gain: FLAG,
+} as const
 /** As many as `accounts.find` returns. */
 const MAX_FOUND = 50
 const HOUR_MS = 3_600_000
@@ -41,6 +49,18 @@ const VERBS: Readonly<Record<string, Verb>> = {
   show: { takes: 'ID', run: async ({ accounts, id }) => JSON.stringify(known(await accounts.get(id)), null, 2) },
   export: { takes: 'ID', run: async ({ accounts, id }) => JSON.stringify(known(await accounts.export(id)), null, 2) },
   ...CHARACTER_VERBS,
+  deliveries: {
+    takes: '[ID]',
+    flags: ['skip'],
+    async run({ accounts, id, flags }) {
+      const skip = readCount(flags.skip, '--skip', 0, 1_000_000_000, 0)
+      return lines(await accounts.deliveries({ account: id || undefined, skip }), 'No delivery waits.')
+    },
+  },
+  'drop-delivery': {
+    takes: 'ID KEY',
+    run: ({ accounts, id, second }) => accounts.dropDelivery(id, second).then(() => 'Dropped. No room will apply it.'),
+  },
   delete: {
     takes: 'ID',
     async run({ accounts, id }) {
@@ -136,7 +156,7 @@ function isEmpty({ characters, scores, logins, names = [] }: Account): boolean {
 
 /** Warns of an unknown account, because operators easily give a player's name instead. */
 function known(data: Account): Account {
-  if (isEmpty(data) && !data.ban && !data.pendingEffects)
+  if (isEmpty(data) && !data.ban && !data.pendingEffects && !data.deliveries)
     console.warn(
       `Nothing is saved about "${data.account}". A player's name is no account: "account find NAME" finds it.`,
     )

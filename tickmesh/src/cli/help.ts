@@ -40,9 +40,11 @@ ${CONFIG_FLAG}
   tickmesh account show|export|delete ID    prints or deletes all of a player's saved data
   tickmesh account prune-guests DAYS        counts the guests who were not seen for DAYS; [--yes] deletes them
   tickmesh account history ID               shows a character and its save history
-  tickmesh account change ID PROPERTY       edits a character: --add VALUE, --remove ITEM, or --from OLD --to NEW [--force] [--strict]
+  tickmesh account change ID PROPERTY       edits a character: --add VALUE, --remove ITEM, or --from OLD --to NEW; an unusual value needs [--yes]
   tickmesh account go-back ID SAVE [--yes]  previews restoring an earlier save; --yes restores it
       [--character NAME] [--id TEXT]        selects one of several characters; --id is an idempotency key
+  tickmesh account deliveries [ID]          lists the deliveries and edits that wait, from [--skip 100] on
+  tickmesh account drop-delivery ID KEY     gives up the delivery or edit whose id is KEY
   tickmesh account board NAME               lists the accounts in a leaderboard
   tickmesh account ban|unban ID|NAME        bans a player permanently, or for [--hours 24] [--reason text]; an unknown id needs [--force]
   tickmesh account remove-score NAME ID     hides a leaderboard entry until restore-score NAME ID

@@ -2,7 +2,8 @@
 
 import { NetError } from '@tickmesh/shared'
 import type { Content } from '../../store/store-api.ts'
-import { type CharacterChange, differences, typosOf, withChanges } from '../deliveries/admin-character-edits.ts'
+import { type CharacterChange, differences, withChanges } from '../deliveries/admin-character-edits.ts'
+import { unusualValuesOf } from '../deliveries/unusual-values.ts'
 import {
   type CharacterData,
   CharacterRefusal,
@@ -18,8 +19,6 @@ import { readStored } from './stored-character.ts'
 export interface Edited {
   readonly content: Content
   readonly differences: readonly CharacterChange[]
-  /** Why the game may not cope with the data, although it would load it. */
-  readonly doubts: readonly string[]
 }
 
 /** One kind of character. Its data must fit all games that share it. */
@@ -58,28 +57,26 @@ export class CharacterValidator {
     return { data, problem: loaded.why }
   }
 
-  /** With `earlier` saves, the check for typos is strict. They show a list's items, even if the list is empty now. */
-  change(stored: Content, changes: readonly CharacterChange[], earlier?: readonly Content[]): Edited {
+  change(stored: Content, changes: readonly CharacterChange[]): Edited {
     const loaded = this.#load(stored, this.fields)
     const before = loaded instanceof CharacterRefusal ? (this.#mendable(stored) ?? refuse(loaded)) : loaded
     const after = packChange(this.definition, this.fields, before, withChanges(before.value, changes))
-    const edited = this.replace(stored, after.content)
-    const saves = [before.value, ...(earlier ?? []).map((save) => this.read(save).data)]
-    const typos = edited.differences.flatMap((one) =>
-      typosOf(one, saves, this.definition.initial, earlier !== undefined),
-    )
+    return this.replace(stored, after.content)
+  }
+
+  /** Why the game may not cope with an edit, although it would load the data. `earlier` saves show the items of a list that is empty now. */
+  warningsOf(stored: Content, edited: Edited, earlier: readonly Content[]): string[] {
+    const saves = [stored, ...earlier].map((save) => this.read(save).data)
+    const unusual = edited.differences.flatMap((one) => unusualValuesOf(one, saves, this.definition.initial))
     const cutsOf = (content: Content) => this.#games.flatMap((game) => dryRunCharacter(game, content).cuts)
     const known = cutsOf(stored)
-    return {
-      ...edited,
-      doubts: [...new Set(typos), ...new Set(cutsOf(edited.content).filter((cut) => !known.includes(cut)))],
-    }
+    return [...new Set([...unusual, ...cutsOf(edited.content).filter((cut) => !known.includes(cut))])]
   }
 
   replace(stored: Content, next: Content): Edited {
     const after = this.#load(next, this.fields)
     if (after instanceof CharacterRefusal) return refuse(after)
-    return { content: after.content, differences: differences(this.read(stored).data, after.value), doubts: [] }
+    return { content: after.content, differences: differences(this.read(stored).data, after.value) }
   }
 
   /** An operator may mend a value that its field cannot hold. But a renamed field needs a migration, for all players. */

@@ -13,9 +13,7 @@ import type { ServerPlayer } from '../../room/players/player.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
-import { ANY_GAME, DELIVERIES_AT_JOIN } from '../../store/delivery-api.ts'
 import { hasScores } from '../../store/leaderboard-cache.ts'
-import type { DeliveryReader } from '../deliveries/delivery-reader.ts'
 import type { OwnedEffects } from '../deliveries/owned-effects.ts'
 import type { SaveRowLoader } from '../saves/save-row-loader.ts'
 import {
@@ -42,9 +40,6 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
-  /** Called where no copy of the character can exist: before `onJoin`, and after `onLeave`. */
-  outsidePlay(slot: LoadedCharacter): void
-  readonly deliveries: Pick<DeliveryReader, 'takes' | 'look'>
 }
 
 /** One character within a call of `change`. */
@@ -115,7 +110,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   admitted(player: ServerPlayer): void {
-    const { run, loads, log, dismiss, fields, match, owned, deliveries } = this.#parts
+    const { run, loads, log, dismiss, fields, match, owned } = this.#parts
     const { identity, isBot } = player.who
     const key = isBot ? undefined : this.keyOf(identity)
     if (key === undefined) return void this.#give(player)
@@ -128,21 +123,19 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       name: nameAtJoin(this.definition, player.who),
       room: this.#parts.room,
       failed,
-      taken: ({ hold, version, data, scores = [], effects = [] }) => {
+      taken: ({ hold, version, data, scores = [], effects = [], hasDeliveries }) => {
         try {
           const loaded = unpackCharacter(this.definition, version, data, fields)
           run.add({ key, hold }, loaded.content)
           // Other games may share the character.
-          for (const effect of effects)
-            if (effect.game === ANY_GAME ? deliveries.takes(effect.name) : effect.game === match.game.id)
-              owned.load(key, effect)
-          if (effects.length >= DELIVERIES_AT_JOIN) deliveries.look(key)
+          for (const effect of effects) if (effect.game === match.game.id) owned.load(key, effect)
           this.#waiting.delete(key)
           const isChanged =
             loaded.content.data !== data || loaded.content.version !== version || !hasScores(loaded.content, scores)
           const slot = this.#give(player, key, loaded)
           slot.loaded = { key, hold, isChanged }
           slot.checkBoards(scores.map(({ board }) => board))
+          if (hasDeliveries) run.room.deliveries?.look(key)
         } catch (error) {
           run.add({ key, hold })
           log(refusedLine(key, player, error))
@@ -176,9 +169,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
 
   beforeJoin({ seat, forRules }: ServerPlayer): void {
     const slot = this.#slots.get(forRules)
-    if (slot === undefined) return
-    this.#parts.outsidePlay(slot)
-    this.belongings?.add(seat, slot)
+    if (slot !== undefined) this.belongings?.add(seat, slot)
   }
 
   joined({ forRules }: ServerPlayer): void {
@@ -193,7 +184,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       // `onDispose` sees the values of the last tick. But a world that is saved afterwards must have no copy of them.
       this.belongings?.remove(player.seat, !match.isOver || run.world !== undefined)
       this.#bySeat[player.seat] = undefined
-      this.#parts.outsidePlay(slot)
     }
     slot?.leave()
     if (this.#waiting.get(key) === player && this.#waiting.delete(key)) this.#parts.loads.cancel(key)
@@ -242,11 +232,6 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
 
   change(players: readonly object[], edit: (...data: never[]) => unknown): unknown {
     const slots = players.map((player) => this.#slotFor(player))
-    return this.changeSlots(slots, edit)
-  }
-
-  /** Like `change`, for characters that the caller has already found. */
-  changeSlots(slots: readonly LoadedCharacter[], edit: (...data: never[]) => unknown): unknown {
     const { state } = this.#parts.run
     if (slots.some(({ isLeft }) => isLeft) || state === 'ending' || state === 'over') throw new LateCallError('change')
     // Two copies of one character would let a player trade with itself, and keep both sides.

@@ -16,7 +16,6 @@ import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
 import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
 import type { CharacterEffect } from '../../room/state/owned-effects-state.ts'
-import { ANY_GAME } from '../../store/delivery-api.ts'
 import type { Store } from '../../store/store-api.ts'
 import type { LoadedCharacter } from '../characters/loaded-character.ts'
 import type { RoomCharacters } from '../characters/room-characters.ts'
@@ -45,7 +44,7 @@ export class CharacterAnswers implements OwnedAnswers {
   readonly #parts: CharacterAnswersParts
   /** The effects whose calls the room makes. */
   readonly #called = new Set<string>()
-  /** The effects that the rules have no handler for. Each is logged once while its player stays. */
+  /** The effects that the rules have no handler for. Each is logged once until its player leaves. */
   readonly #skipped = new Set<string>()
   readonly #deliveryNames: readonly string[]
   /** Whether the next tick must look at the effects. */
@@ -77,8 +76,7 @@ export class CharacterAnswers implements OwnedAnswers {
   #refuseIfFull(owner: string, name: string, player: object, held: readonly HeldEffect[]): void {
     const { owned } = this.#parts
     const { all } = owned
-    const isAwaited = ({ id, stage, game }: CharacterEffect) =>
-      stage !== 'handled' && id !== this.#handling && game !== ANY_GAME
+    const isAwaited = ({ id, stage }: CharacterEffect) => stage !== 'handled' && id !== this.#handling
     const own = owned.of(owner).filter(isAwaited)
     if (own.length + held.filter(({ asker }) => asker === player).length >= MAX_OF_CHARACTER)
       throw cannotQueue(name, `its player already waits for ${MAX_OF_CHARACTER} answers`)
@@ -107,10 +105,6 @@ export class CharacterAnswers implements OwnedAnswers {
       if (effect.stage !== 'stored' || slot?.player.seated !== true || this.#skipped.has(effect.id)) continue
       if (effect.isParked === true) continue
       const { answer } = effect
-      if (effect.game === ANY_GAME) {
-        if (answer !== undefined && this.#deliveryNames.includes(effect.name)) this.#handle(slot, { ...effect, answer })
-        continue
-      }
       const name = this.#answers(effect.name) ? effect.name : renamedEffect(rules, effect.name)
       if (!this.#answers(name)) this.#skipUnknown(effect)
       else if (answer !== undefined) this.#handle(slot, { ...effect, name, answer })
@@ -170,7 +164,7 @@ export class CharacterAnswers implements OwnedAnswers {
       if (this.#called.delete(effect.id)) effects.answering.withdraw(effect.id, storingResult(database, effect.id))
       this.#skipped.delete(effect.id)
       if (effect.stage !== 'stored') continue
-      if (effect.answer !== undefined && effect.game !== ANY_GAME) storeAnswer(database, effect.id, effect.answer)
+      if (effect.answer !== undefined) storeAnswer(database, effect.id, effect.answer)
       owned.delete(effect.id)
     }
   }

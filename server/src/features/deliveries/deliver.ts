@@ -9,6 +9,7 @@ import { MAX_PENDING_DELIVERIES, type NewDelivery } from '../../store/delivery-a
 import { playerKey } from '../../store/row-key.ts'
 import { nameOf } from '../characters/character-data.ts'
 import type { SavingGame } from '../characters/saved-fields.ts'
+import { idOfDelivery } from './delivery-ids.ts'
 
 export interface DeliverOptions {
   /**
@@ -46,13 +47,11 @@ export async function deliver(
   const owner = playerKey(characterOf(parts.games, name, given.character), account)
   const data = checkedDelivery(name, given.data)
   const outcome = await addDelivery(parts, {
-    // The ids of the effects that its handler queues replace the last two parts.
-    id: `delivery:${id}/0/0`,
+    id: idOfDelivery(id),
     owner,
     account,
-    name,
+    handler: name,
     data: JSON.stringify(data),
-    answer: JSON.stringify({ delivery: id }),
     fingerprint: JSON.stringify([owner, name, data], withSortedKeys),
   })
   if (outcome !== 'conflict') return { isRepeated: outcome === 'repeated' }
@@ -70,7 +69,7 @@ export async function addDelivery({ database, onDelivery }: Omit<DeliverParts, '
     throw new NetError(
       'BAD_STATE',
       `${MAX_PENDING_DELIVERIES} deliveries wait for "${delivery.account}" already, so this one is not stored.`,
-      'Repeat it after the player has joined.',
+      'Repeat it after the player has joined, or drop some: "npx tickmesh account deliveries ID" lists them.',
     )
   if (outcome === 'added') onDelivery?.(delivery.owner)
   return outcome

@@ -13,6 +13,7 @@ import { OWNED_EFFECTS } from '../../room/state/owned-effects-state.ts'
 import type { ResumeContext, Rows, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable, type Table } from '../../room/state/replicated-table.ts'
 import { FALLBACK, knownSavesOf, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
+import { SETTLED_DELIVERIES } from '../../room/state/settled-deliveries-state.ts'
 import { COUNT, STRING } from '../../room/state/state-change-validators.ts'
 import type { Content } from '../../store/store-api.ts'
 
@@ -54,7 +55,7 @@ export class FallbackSave implements StateOwner {
   keep({ tick, stateTables, contents }: PreparedSave, sentAs?: string): void {
     const notesOf = <Row>(state: Table<Row>) => stateTables.rowsOf(state).map(state.noteOf)
     const session = sentAs === undefined ? [notesOf(RUN), notesOf(SAVED_ROWS)] : sentNotes(stateTables, sentAs)
-    const notes = packNotes([...session, notesOf(EFFECTS), notesOf(OWNED_EFFECTS)].flat())
+    const notes = packNotes([...session, notesOf(EFFECTS), notesOf(OWNED_EFFECTS), notesOf(SETTLED_DELIVERIES)].flat())
     const rows = [...contents].map(([key, content]) => ({ key, ...content }))
     const bytes = encodeControl({ tick, notes, rows }, LIMITS)
     this.#clear()

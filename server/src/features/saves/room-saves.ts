@@ -18,9 +18,8 @@ import { nameOf } from '../characters/character-data.ts'
 import { RoomCharacters } from '../characters/room-characters.ts'
 import { type SavedField, savedFieldsOf } from '../characters/saved-fields.ts'
 import { CharacterAnswers } from '../deliveries/character-answers.ts'
-import type { DeliveryReader } from '../deliveries/delivery-reader.ts'
 import type { OwnedEffects } from '../deliveries/owned-effects.ts'
-import { RoomEdits } from '../deliveries/room-edits.ts'
+import { RoomDeliveries } from '../deliveries/room-deliveries.ts'
 import { PersistentWorld, type WorldParts } from '../worlds/persistent-world.ts'
 import { WorldClaim } from '../worlds/world-claim.ts'
 import { type LoadingRoom, WorldLoader } from '../worlds/world-loader.ts'
@@ -45,10 +44,13 @@ interface SessionParts {
   readonly run: SaveSession
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
-  readonly deliveries: DeliveryReader
   /** The saved fields of all games of the server that share the room's character. */
   allFields(): readonly SavedField[]
+  /** Whether any game of the server handles deliveries of this name. */
+  isHandledOnServer(handler: string): boolean
   readonly database: Store
+  /** The same, for a request whose failure is no outage. */
+  readonly unwatched: Store
 }
 
 const LOST: CloseReason = {
@@ -72,7 +74,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
-  readonly #edits: RoomEdits | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -91,12 +92,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   #awaitedTick = 0
 
   /** Only a persistent room gets `claims`. `home` is the region that the rules name for it. */
-  constructor(
-    { run, loads, owned, deliveries, allFields, database }: SessionParts,
-    parts: SavesParts,
-    claims: WorldTakeoverRequests | undefined,
-    home?: string,
-  ) {
+  constructor(session: SessionParts, parts: SavesParts, claims: WorldTakeoverRequests | undefined, home?: string) {
+    const { run, loads, owned, database } = session
     const { match, rules, handle, options, dismiss } = parts
     this.run = run
     this.#fallback = parts.states.add(new FallbackSave(run.ticks))
@@ -118,19 +115,17 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         run,
         loads,
         owned,
-        deliveries,
-        outsidePlay: (slot) => this.#edits?.applyOutsidePlay(slot),
         log,
         dismiss,
         onJoinFailed: options.onJoinFailed,
       })
     const [{ answers }, { characters }] = [parts, this]
-    const { hooks, features } = parts
-    this.#edits = features.add(characters && new RoomEdits({ characters, hooks, handle, owned, run, allFields, log }))
+    const deliveries = parts.features.add(characters && new RoomDeliveries({ ...parts, ...session, characters, log }))
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database })
     run.room = {
       savedFields: rules.savedFields,
+      deliveries: deliveries?.reader,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
       effects: () => parts.effects.handoverToSave(),
       onWanted: (key, isEdit, isErased) => {

@@ -1,6 +1,7 @@
 /** What a save session needs of its server, its room and its world. */
 import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
 import type { SavedFieldNames } from '../../room/state/save-session-state.ts'
+import type { WaitingDeliveries } from '../../store/delivery-api.ts'
 import type { Content, Store } from '../../store/store-api.ts'
 
 export interface SaveSessionHost {
@@ -27,6 +28,8 @@ export interface SaveSessionRoom {
   onGone(key: string): void
   /** Must remove this player, whose account is erased. */
   onErased?(playerId: string): void
+  /** Finds the deliveries of the room's characters. */
+  readonly deliveries?: { look(key: string): void; compare(waiting: readonly WaitingDeliveries[]): void } | undefined
   /** Must write the rows that were written without content. */
   beforeSave(): void
   /** Moves the room's effects into the outbox with the next save. Undefined if it has none. */

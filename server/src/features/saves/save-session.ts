@@ -29,8 +29,8 @@
  * 13. If a save is refused or dropped, so are the effects of the ticks after the last one: `ticks.reverted` is the only
  *     place that says so.
  * 14. An effect that answers to a character is saved as a part of its content: see owned-effects.ts.
- * 15. A delivery, or an operator's edit, is such an effect that has its answer already. The room keeps its id until the
- *     save that removes it is confirmed, and so never reads it twice: see delivery-reader.ts.
+ * 15. So is a settled delivery: see settled-deliveries.ts. The room keeps its id until that save is confirmed, and so never
+ *     reads it twice.
  *
  * A persistent room opens like any other, and stays at tick 0 until its row is here. So ownership, seats and tickets need
  * no state for a room that wakes. The room then draws new seeds, because ticks repeat after a crash, and the ids of
@@ -45,6 +45,7 @@ import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
 import { knownSavesOf, RUN, SAVED_ROWS } from '../../room/state/save-session-state.ts'
 import type { Content, Eviction, Hold, RowChange, Save, Wanted } from '../../store/store-api.ts'
 import { OwnedEffects } from '../deliveries/owned-effects.ts'
+import { SettledDeliveries } from '../deliveries/settled-deliveries.ts'
 import type { PreparedSave } from './fallback-save.ts'
 import { LastSave } from './last-save.ts'
 import { SaveSender } from './save-sender.ts'
@@ -97,6 +98,7 @@ export class SaveSession implements SaveStatus {
   room = NO_ROOM
   world: SaveSessionWorld | undefined
   readonly ticks: SessionTicks
+  readonly deliveries = new SettledDeliveries()
   /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
   #replaced: Pending | undefined
   /** The contents of the earlier tick to which an ended room reverts, if that is newer than its last save. */
@@ -261,7 +263,7 @@ export class SaveSession implements SaveStatus {
     for (const row of this.#rows.values()) {
       const { key, hold, isChanged, isLeft, mayBeFree } = row
       const changed = isChanged
-        ? this.#owned.addTo(key, row.content)
+        ? this.deliveries.addTo(key, this.#owned.addTo(key, row.content))
         : (this.#reverted?.get(key) ?? repeated?.find((one) => one.key === key)?.content)
       const content = key === world?.key ? WORLD_ROW : changed
       // A restored database may be older than the join of a player who has left since.
@@ -362,7 +364,7 @@ export class SaveSession implements SaveStatus {
       const row = this.#rows.get(key)
       if (row !== undefined && row.firstSave > lastSave) this.stop('lost')
       // A handler may have changed only other rows, and the character's next room runs it again.
-      if (this.#owned.isUnsaved(key)) this.stop('lost')
+      if (this.#owned.isUnsaved(key) || this.deliveries.of(key).length > 0) this.stop('lost')
       if (this.state === 'lost' || row?.isLeft === false) return false
     }
     for (const key of keys) if (this.#rows.delete(key)) this.#unnoted.add(key)
@@ -378,6 +380,7 @@ export class SaveSession implements SaveStatus {
     this.#known = [save.id]
     for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
     this.#owned.confirmed(save.rows)
+    this.deliveries.confirmed(save.rows)
     for (const { resolve } of waiters) resolve()
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
@@ -421,11 +424,11 @@ export class SaveSession implements SaveStatus {
   }
 
   #revertTo({ tick, stateTables, contents }: PreparedSave): void {
-    const owned = new OwnedEffects()
-    owned.inherit(stateTables, () => true)
+    const [owned, deliveries] = [new OwnedEffects(), new SettledDeliveries()]
+    for (const rows of [owned, deliveries]) rows.inherit(stateTables, () => true)
     // A character that has left and returned since has another hold, and may have changed elsewhere.
     const held = stateTables.rowsOf(SAVED_ROWS).filter(({ key, hold }) => this.#rows.get(key)?.hold === hold)
-    this.#reverted = new Map(held.map(({ key }) => [key, owned.addTo(key, contents.get(key))]))
+    this.#reverted = new Map(held.map(({ key }) => [key, deliveries.addTo(key, owned.addTo(key, contents.get(key)))]))
     this.ticks.reverted = tick
   }
 
@@ -487,7 +490,7 @@ export class SaveSession implements SaveStatus {
       this.#rows.set(key, { key, hold, content, firstSave, isChanged: true, isLeft, mayBeFree: isLeft })
       this.#unnoted.add(key)
     }
-    this.#owned.inherit(stateTables, (key) => this.#rows.has(key))
+    for (const rows of [this.#owned, this.deliveries]) rows.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = knownSavesOf(run)
     this.ticks.isAssumed = tick !== undefined && run.savedTick === undefined && !hasEnded(stateTables)
@@ -499,6 +502,7 @@ export class SaveSession implements SaveStatus {
   /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
   note(notes: StateNote[] | undefined, which: 'all' | 'changes'): void {
     this.#owned.note(notes, which)
+    this.deliveries.note(notes, which)
     if (which === 'all') for (const note of this.#noted.values()) notes?.push(note)
     if (which === 'all' || this.id === undefined || (this.#isRunNoted && this.#unnoted.size === 0)) return
     if (notes !== undefined) this.#noteChanges(notes)

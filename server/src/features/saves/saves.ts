@@ -19,7 +19,6 @@ import type { TickTimer } from '../../tick/tick-timer.ts'
 import { ArrivingCharacters } from '../characters/arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from '../characters/character-data.ts'
 import { type SavingGame, savedFieldsOf } from '../characters/saved-fields.ts'
-import { DeliveryReader } from '../deliveries/delivery-reader.ts'
 import { OwnedEffects } from '../deliveries/owned-effects.ts'
 import { Outbox } from '../outbox/outbox.ts'
 import { outboxServerOf } from '../outbox/outbox-server.ts'
@@ -84,7 +83,6 @@ export class Saves {
   readonly #options: SavesOptions
   readonly #host: LoadHost
   readonly #runs = new Map<SaveSession, SaveRowLoader>()
-  readonly #readers = new WeakMap<SaveSession, DeliveryReader>()
   readonly #definitions = new Map<string, Definition>()
   /** The timers that have not run yet. Undefined once the server has stopped. */
   #timers: Set<() => void> | undefined = new Set()
@@ -147,7 +145,7 @@ export class Saves {
    */
   notify(key: string, news: 'busy' | 'delivery'): void {
     const holders = [...this.#runs.keys()].filter((run) => run.rows.has(key))
-    if (news === 'delivery') return void holders.map((run) => this.#readers.get(run)?.look(key))
+    if (news === 'delivery') return void holders.map((run) => run.room.deliveries?.look(key))
     this.#watchUntilMs = this.#host.nowMs() + SILENT_MS
     this.absentShards.wanted()
     if (holders.length > 0) this.#renew(holders)
@@ -222,27 +220,14 @@ export class Saves {
     const definition = parts.rules.character?.definition
     const allFields = () =>
       this.games.filter(({ rules }) => rules.character?.definition === definition).flatMap(savedFieldsOf)
-    const deliveries = this.#readerFor(run, owned, deliveryNamesOf(parts.rules), parts.options.id)
+    const isHandledOnServer = (name: string) => this.games.some(({ rules }) => deliveryNamesOf(rules).includes(name))
+    const { unwatched = database } = this.#host
     return new RoomSaves(
-      { run, loads, owned, deliveries, allFields, database },
+      { run, loads, owned, allFields, isHandledOnServer, database, unwatched },
       parts,
       lasts ? this.worlds : undefined,
       home,
     )
-  }
-
-  /** The reader outlives its room, and so must not get the room's parts. */
-  #readerFor(run: SaveSession, owned: OwnedEffects, names: readonly string[], room: string): DeliveryReader {
-    const reader = new DeliveryReader({
-      run,
-      owned,
-      names,
-      database: this.#host.unwatched ?? this.database,
-      log: (line) => this.#options.log({ ...line, room }),
-      isHandledOnServer: (name) => this.games.some(({ rules }) => deliveryNamesOf(rules).includes(name)),
-    })
-    this.#readers.set(run, reader)
-    return reader
   }
 
   /** @internal Prepares a match's last save from its copy. With a `problem`, it reverts. Leaderboards stay as they are. */
@@ -346,9 +331,7 @@ export class Saves {
       const run = byId.get(row.run)
       if (run !== undefined) this.#runs.get(run)?.wanted(row)
     }
-    for (const id of new Set(deliveries.map(({ run }) => run))) {
-      const run = byId.get(id)
-      if (run !== undefined) this.#readers.get(run)?.compare(deliveries.filter((waiting) => waiting.run === id))
-    }
+    for (const id of new Set(deliveries.map(({ run }) => run)))
+      byId.get(id)?.room.deliveries?.compare(deliveries.filter(({ run }) => run === id))
   }
 }

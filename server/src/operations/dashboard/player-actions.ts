@@ -39,12 +39,10 @@ function recorded(run: (accounts: Accounts, args: Args) => unknown): Action {
 const boardOf = ({ board }: Args) => checked(board, 'leaderboard')
 
 /** A browser may repeat a request, so each must have an id. */
-function editOptions({ character, id, force, strict, dryRun }: Args) {
+function editOptions({ character, id, dryRun }: Args) {
   return {
     character: checked(character, 'character'),
     id: checked(id, 'id'),
-    force: force === true,
-    strict: typeof strict === 'boolean' ? strict : undefined,
     dryRun: dryRun === true,
   }
 }
@@ -111,6 +109,10 @@ export const PLAYER_ACTIONS: Actions = {
   'character.goBack': recorded((accounts, args) =>
     accounts.goBack(checked(args.account), Number(args.serial), editOptions(args)),
   ),
+  'delivery.drop': recorded(async (accounts, { account, id }) => {
+    await accounts.dropDelivery(checked(account), checked(id, 'id'))
+    return { isDropped: true }
+  }),
   bans: { needs: 'read', run: banPage },
   // These two also work without a database, as `server.ban` does.
   ban: {

@@ -39,6 +39,7 @@ export interface UntypedRules {
   onRankedStart?(room: object): unknown
   onForfeit?(room: object, winner: number): unknown
   onTick?(room: object): unknown
+  onCharacterEdit?(room: object, player: object, edit: object): unknown
   onSuspicion?(room: object, player: object, what: Suspicion): unknown
   readonly commands?: Readonly<Record<string, ((room: object, values: Values) => unknown) | undefined>>
   readonly messages?: Readonly<Record<string, ((room: object, player: object, values: Values) => unknown) | undefined>>
@@ -101,8 +102,7 @@ export function handlesAnswer(rules: { readonly answers?: object | undefined }, 
 
 /** The handlers in `rules.answers` that no effect answers to. They get deliveries. */
 export function deliveryNamesOf(rules: Pick<UntypedRules, 'answers' | 'effects'>): string[] {
-  const isDelivery = (name: string) =>
-    name !== '' && handlesAnswer(rules, name) && !Object.hasOwn(rules.effects ?? {}, name)
+  const isDelivery = (name: string) => handlesAnswer(rules, name) && !Object.hasOwn(rules.effects ?? {}, name)
   return Object.keys(rules.answers ?? {}).filter(isDelivery)
 }
 

@@ -24,6 +24,7 @@ import type {
   UpgradeFunctions,
 } from '@tickmesh/shared/internal'
 import type { InterestOf } from '../../interest/interest-api.ts'
+import type { CharacterEdit } from './character-edit-api.ts'
 import type { SuspicionKind } from './cheat-suspicion-kinds.ts'
 import type { AnswerRules } from './effect-answer-api.ts'
 import type { Grace } from './grace.ts'
@@ -699,6 +700,16 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    * A function without an effect gets what `server.accounts.deliver` sends under its name: see `Delivery`.
    */
   readonly answers?: AnswerRules<Room<S>, Player<S>, NoInfer<Effects>>
+  /**
+   * Runs when `server.accounts.change` has edited the character of a player in this room, as a part of the same call. Use
+   * it to update what shows the character, such as an attribute. If it throws, the edit is undone, too, and runs again
+   * later. It must not be `async`. An edit of an offline player runs no hook: `onJoin` finds the changed character.
+   *
+   *     onCharacterEdit(room, player) {
+   *       player.attributes.title = hero.of(player).title
+   *     },
+   */
+  onCharacterEdit?(room: Room<S>, player: Player<S>, edit: CharacterEdit): unknown
   /** Runs when a player's client has sent something that honest clients seldom send. */
   onSuspicion?(room: Room<S>, player: Player<S>, what: Suspicion): unknown
   /**

@@ -21,6 +21,7 @@ import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
 import type { RoomState } from '../state/replicated-state-api.ts'
 import { CHARACTER_COPIES, JOIN_EFFECTS, JOIN_STAKES } from '../state/retired-states.ts'
 import { FALLBACK, NEWER_FIELDS, RUN, SAVED_ROWS, WORLD_CHECKPOINT } from '../state/save-session-state.ts'
+import { SETTLED_DELIVERIES } from '../state/settled-deliveries-state.ts'
 
 export const ROOM_STATES = {
   LISTING,
@@ -43,6 +44,7 @@ export const ROOM_STATES = {
   RUN,
   SAVED_ROWS,
   OWNED_EFFECTS,
+  SETTLED_DELIVERIES,
   RESERVATIONS,
   CLOSING,
   DEPARTURES,

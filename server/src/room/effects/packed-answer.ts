@@ -18,7 +18,9 @@ export class PackedAnswer {
   }
 }
 
-/** The answer of a delivery has the `id` that its sender gave it. */
+/** What a handler, and a crash file, get of a delivery in place of a result: the `id` that its sender gave it. */
+export const packDelivery = (senderId: string) => JSON.stringify({ delivery: senderId })
+
 export function unpackAnswer(json: string): { id?: string; result: unknown; refusal: NetError | undefined } {
   const outcome = parseJson(json)
   if (!isRecord(outcome)) throw new NetError('MALFORMED', 'the stored answer is damaged.', 'Drop the effect.')

@@ -7,8 +7,7 @@ import { ANY_DATA, NAME, STRING } from './state-change-validators.ts'
  * - `new`: the database may lack the effect, so its function must not run yet.
  * - `stored`: the database has it.
  * - `handled`: its handler has run, and the database may still have it.
- * - `failed`: its handler has thrown, and the database may not have parked it yet. An operator's edit has this stage once
- *   it is applied or refused, because a save stores the outcome of this stage only.
+ * - `failed`: only in stored copies. Its handler has thrown, and the database may not have parked it yet.
  */
 const STAGES = ['new', 'stored', 'handled', 'failed'] as const
 

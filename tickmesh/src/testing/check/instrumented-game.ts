@@ -14,7 +14,7 @@ type Step = (entity: object, input: object, ctx: object) => void
 
 const HOOKS = [
   ...['onCreate', 'onRestore', 'onTick', 'onDrain', 'onDispose', 'onUnload', 'onRankedStart', 'onForfeit'],
-  ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion'],
+  ...['onJoin', 'onLeave', 'onDisconnect', 'onReconnect', 'onSuspicion', 'onCharacterEdit'],
 ]
 const NEEDED_TO_PLAY = new Set(['rules.onCreate', 'rules.onRestore', 'rules.onJoin'])
 const MEND: Verdict = { level: 'error', remedy: 'Fix the code that threw this error.' }

@@ -51,7 +51,7 @@ export const operator: MakeFeature = (stage) => {
 
   function send(account: string, change: CharacterChange, id: string): void {
     anyShard()
-      ?.change(account, [change], { id, force: true })
+      ?.change(account, [change], { id })
       .then(({ isRepeated }) => {
         counts[isRepeated ? 'editsRepeated' : 'editsSaved']++
         if (change.path === 'gifts') confirmed.push({ account, id })

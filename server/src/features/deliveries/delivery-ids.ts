@@ -1,0 +1,14 @@
+/** The ids under which the database keeps deliveries. Receipts have their hashes, so they must never change. */
+import { parseJson } from '@tickmesh/shared/internal'
+
+/** The ids of the effects that its handler queues replace the last two parts. */
+export const idOfDelivery = (senderId: string) => `delivery:${senderId}/0/0`
+
+/** An operator's ids count for each character by itself. */
+export const idOfEdit = (owner: string, senderId: string) => `edit:${JSON.stringify([owner, senderId])}`
+
+/** The `id` that `deliver` or `change` got. */
+export function senderIdOf(id: string): string {
+  const edit = id.startsWith('edit:') ? parseJson(id.slice('edit:'.length)) : undefined
+  return Array.isArray(edit) ? String(edit[1]) : id.slice('delivery:'.length, -'/0/0'.length)
+}
