@@ -127,7 +127,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
       savedFields: rules.savedFields,
       deliveries: deliveries?.reader,
       beforeSave: () => this.characters?.belongings?.refreshAll(),
-      effects: () => parts.effects.handoverToSave(),
+      effects: () => parts.effects.handoverTo('outbox'),
       onWanted: (key, isEdit, isErased) => {
         if (key === this.#world?.key && claims?.yields === true) {
           log({
@@ -210,10 +210,10 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     // The release before may have answered unsaved ticks, and after a rollback it could not save this release's.
     if (world?.needsWayBack === true && backup.adopted !== undefined) this.#keepFallback(this.#prepareFallback())
     if (world?.endTick(tick) === true) run.write(world.key, world.row, 0)
-    if (effects.size > 0 && effects.newestTick > run.savingTick) {
+    if (effects.size > 0) {
       // A room that has loaded no row yet has no save session.
       this.#loads.open()
-      run.saveNow()
+      run.saveUpTo(effects.newestTick)
     }
     run.endTick(tick)
     // An ended room keeps its standbys only for a minute, and an outage may last longer.

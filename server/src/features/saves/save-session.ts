@@ -145,11 +145,6 @@ export class SaveSession implements SaveStatus {
     return this.#dueMs !== NEVER || this.#pending !== undefined
   }
 
-  /** The tick of the newest save that has begun. */
-  get savingTick(): number {
-    return this.#pending?.tick ?? this.ticks.saved
-  }
-
   /** The rows that this session has locked, by key. A released row is listed until the database confirms the save that unlocks it. */
   get rows(): ReadonlyMap<string, Hold> {
     return this.#rows
@@ -162,7 +157,9 @@ export class SaveSession implements SaveStatus {
     this.#saveWithin(0)
   }
 
-  saveNow(): void {
+  /** Makes a save due at once, unless one has begun that has this tick. */
+  saveUpTo(tick: number): void {
+    if (tick <= (this.#pending?.tick ?? this.ticks.saved)) return
     if (this.state !== 'lost' && this.state !== 'over') this.#saveWithin(0)
   }
 

@@ -5,7 +5,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
-import type { RoomFeature } from '../../room/extension/room-feature.ts'
+import type { Evict, RoomFeature } from '../../room/extension/room-feature.ts'
 import type { RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
 import { continuePresses, lendEntities } from '../../room/match/seat-presence.ts'
@@ -156,9 +156,12 @@ export class SavedSeats implements RoomFeature, StateOwner {
     this.#rows.adopt(arrival)
     const sessions = arrival.stateTables.of(SESSIONS)
     const all = [...this.#rows.values()]
-    this.#evicted.push(...all.filter(({ leavesWith }) => leavesWith !== undefined))
     const rows = all.filter(({ seat, leavesWith }) => leavesWith === undefined && !sessions.has(seat))
-    if (rows.length === 0) return
+    if (rows.length > 0) this.#seatAll(rows, arrival)
+    this.#evicted.push(...all.filter(({ leavesWith }) => leavesWith !== undefined))
+  }
+
+  #seatAll(rows: readonly SavedSeat[], arrival: ResumeContext): void {
     const { seats } = this.#parts
     // These clients got seats before the saved seats were loaded, so the room admits them again.
     this.#waiting = seats.players.filter(({ connection }) => connection.isOpen)
@@ -177,15 +180,15 @@ export class SavedSeats implements RoomFeature, StateOwner {
     for (const { connection } of this.#waiting.splice(0)) connection.client.admitAgain?.()
   }
 
-  evict(): void {
-    while (this.#evicted.length > 0) this.#evict(this.#evicted.shift() as SavedSeat)
+  evict(evict: Evict): void {
+    while (this.#evicted.length > 0) this.#evict(this.#evicted.shift() as SavedSeat, evict)
   }
 
-  #evict(row: SavedSeat): void {
-    const { match, seats, rules } = this.#parts
+  #evict(row: SavedSeat, evict: Evict): void {
+    const { match, rules } = this.#parts
     const { seat, who, attributes, leavesWith = [] } = row
     lendEntities(match.sim, seat, leavesWith, rules.keepEntities === true, () =>
-      seats.evict(seat, who, SLEPT, (player) => this.#prepare(player, row, attributes)),
+      evict(seat, who, SLEPT, (player) => this.#prepare(player, row, attributes)),
     )
     this.#rows.delete(seat)
   }

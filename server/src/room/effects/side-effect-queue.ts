@@ -271,9 +271,12 @@ export class SideEffectQueue implements StateOwner {
     return !effect.isInherited || this.handover?.isPossible !== true
   }
 
-  /** For the next save of a running room. Undefined without effects, or without a database. */
-  handoverToSave(): EffectHandover | undefined {
-    return this.size > 0 ? this.dispatcher.outbox?.handoverOf(this.forOutbox()) : undefined
+  /**
+   * The `outbox` is for the next save of a running room, and the `file` for an ended room whose effects nothing else
+   * protects. Undefined without effects, or if the server lacks that place.
+   */
+  handoverTo(place: 'outbox' | 'file'): EffectHandover | undefined {
+    return this.size > 0 ? this.dispatcher[place]?.handoverOf(this.forOutbox()) : undefined
   }
 
   private forOutbox(): RoomEffects {
@@ -393,11 +396,6 @@ export class SideEffectQueue implements StateOwner {
     this.onChange = onChange
     this.handover = this.dispatcher.outbox?.handoverOf(this.forOutbox())
     return this.handover
-  }
-
-  /** For an ended room whose effects nothing else protects. Undefined if the server has no outbox file. */
-  handoverToFile(): EffectHandover | undefined {
-    return this.dispatcher.file?.handoverOf(this.forOutbox())
   }
 
   /** The server stops. The outbox file gets each effect that no other place is sure to have. */

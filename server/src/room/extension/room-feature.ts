@@ -10,6 +10,7 @@ import type { BroadcastChange } from '../players/attribute-changes.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { PlayerWatches } from '../players/player-facade.ts'
 import type { RatedTeams } from '../players/player-team.ts'
+import type { Newcomer } from '../players/resume-token.ts'
 import type { SavesHead } from '../state/save-session-state.ts'
 
 /** The phases of a tick, in their order. Their handlers must not allocate. */
@@ -90,14 +91,17 @@ export interface Services {
   readonly spectators?: { readonly count: number; readonly ignoredMessages: number } | undefined
 }
 
+/** Calls `onLeave` for a player who has no seat in the room. */
+export type Evict = (seat: number, who: Newcomer, reason: CloseReason, prepare: (player: ServerPlayer) => void) => void
+
 /** The seats that a persistent room saves with its world. */
 interface SavedSeatsService {
   isDraining: boolean
   /** Whether the player keeps its seat if the room goes to sleep now. */
   keeps(player: ServerPlayer): boolean
   keepsAll(players: readonly ServerPlayer[]): boolean
-  /** Removes the saved seats that this version lacks. Call this in each tick, before any player joins. */
-  evict(): void
+  /** Removes the saved seats that this version lacks. */
+  evict(evict: Evict): void
   endMatch(): void
   sleep(): void
 }

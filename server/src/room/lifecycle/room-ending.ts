@@ -127,7 +127,7 @@ export class RoomEnding {
     effects.run(committedTick(), nowMs)
     if (save?.state !== 'ending' || !save.isUnsaved) this.#handover?.advance(committedTick())
     if (effects.size > 0 && this.#ageMs >= FILE_AFTER_MS && this.#isUnprotected) {
-      this.#fileHandover ??= effects.handoverToFile()
+      this.#fileHandover ??= effects.handoverTo('file')
       this.#fileHandover?.advance(committedTick())
     }
     if (this.#cancelPoll !== undefined || (this.state === 'over' && effects.size === 0)) return

@@ -12,6 +12,7 @@ import type { Player } from '../api/rules-api.ts'
 import type { HeldOutput } from '../connection/held-output.ts'
 import { NO_LINK, packToClient, RECONNECTABLE_CODES } from '../connection/player-connection.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
+import type { Evict } from '../extension/room-feature.ts'
 import type { InputPacketQueue } from '../inputs/input-packet-queue.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
@@ -237,7 +238,7 @@ export class Seats {
   }
 
   /** Calls `onLeave` for a saved player whose seat this version lacks. No client or copy learns of the player. */
-  evict(seat: number, who: Newcomer, reason: CloseReason, prepare: (player: ServerPlayer) => void): void {
+  private readonly evict: Evict = (seat, who, reason, prepare) => {
     const player = this.add(seat, who, NO_LINK)
     player.connection.detach()
     prepare(player)
@@ -309,6 +310,7 @@ export class Seats {
 
   /** Removes the players who leave, and then lets new ones in. So `onLeave` runs before `onJoin` in a tick. */
   enterAndLeave(): void {
+    this.parts.features.services.savedSeats?.evict(this.evict)
     while (this.isDue(this.leaving)) this.remove(this.leaving.shift())
     if (this.pendingJoins.size > 0) this.pendingJoins.refuseLate(this.ranMs)
     for (let at = 0; this.isDue(this.joining, at);) {
