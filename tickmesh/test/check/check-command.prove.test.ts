@@ -159,8 +159,8 @@ it('tickmesh check names the line of a call that fails after its function has re
 
 it('tickmesh check names the lines of async rules that write', async () => {
   const found = await findingsOfRules(
-    'messages: { async board(room) {',
-    "room.spawn('dot') },",
+    'messages: { async board(room, player) {',
+    'hero.change(player, (data) => void data.gold--) },',
     'async sail(room) { await null',
     "room.spawn('dot') } },",
     'async onDispose(room) {',
