@@ -14,7 +14,7 @@ export async function withPendingEdits(
   key: string,
   now: Written,
   run: string,
-) {
+): Promise<(Content & { readonly settled: SettledDelivery[] }) | undefined> {
   if (now.data === null) return undefined
   const request = { run, keys: [key], handlers: [], except: [], limit: EDITS_PER_SAVE }
   const settled: SettledDelivery[] = []
