@@ -25,7 +25,8 @@ async function show<Props, Result>(use: (room: Room, props: Props) => Result, pr
   await soon(() => component.now).toBeDefined()
   const [inRules] = server.rooms.values()
   if (inRules === undefined) throw new Error('There is no room.')
-  const change = (write: (state: typeof inRules.state) => unknown) => inRules.call(() => write(inRules.state))
+  const { state } = inRules
+  const change = (write: (draft: typeof state) => unknown) => inRules.call(() => write(state))
   return { room, component, change }
 }
 
