@@ -154,7 +154,7 @@ export function takeSeatOfBot(seats: Seats, identities?: readonly unknown[]): bo
 
 function removeBot(seats: Seats): boolean {
   const bot = seats.players.findLast(
-    ({ who, stay, leaveReason }) => who.isBot === true && !stay.isJoining && leaveReason === undefined,
+    ({ who, presence, leaveReason }) => who.isBot === true && !presence.isJoining && leaveReason === undefined,
   )
   if (bot === undefined) return false
   remove(seats, bot, GAVE_WAY)

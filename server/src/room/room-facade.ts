@@ -124,7 +124,7 @@ export class RoomFacade {
 
   get joining(): readonly Player[] {
     const { players } = this.#parts.seats.pendingJoins
-    return players.flatMap(({ stay, forRules }) => (stay.state === 'here' ? [forRules] : []))
+    return players.flatMap(({ presence, forRules }) => (presence.state === 'here' ? [forRules] : []))
   }
 
   /** The parts, for a write. The room may be idle, as in `onDrain`. */
@@ -202,7 +202,7 @@ export class RoomFacade {
     if (!this.canSpawn(type)) match.writes.refuseOverflow('spawn', type)
     const owner = (fields.owner ?? 0) as number
     // The seat of an `async` rule's player may be empty by now, or belong to another player.
-    if (hooks.player?.seat === owner && hooks.player.stay.state === 'gone') throw new LateCallError('room.spawn')
+    if (hooks.player?.seat === owner && hooks.player.presence.state === 'gone') throw new LateCallError('room.spawn')
     return world.initialize(world.spawnByRules(this.#tableOf(type).type.index, world.takeId(), owner), fields)
   }
 

@@ -45,9 +45,9 @@ export type AnswerOf<S extends Shape, Name extends keyof S['toServer']> = Receiv
   AnswerFields<S['toServer'][Name]>
 >
 
-type Returned<Answer> = keyof Answer extends never
-  ? unknown
-  : SentValues<Answer> | PromiseLike<SentValues<Answer> | (() => SentValues<Answer>)>
+/** An `async` handler resolves with the response, or with the function that writes and returns it. */
+type NowOrLater<Response> = Response | PromiseLike<Response | (() => NowOrLater<Response>)>
+type Returned<Answer> = keyof Answer extends never ? unknown : NowOrLater<SentValues<Answer>>
 
 /** What the rules' function for a message returns: the answer if it is a request, and otherwise anything. */
 export type HandlerResult<M> = M extends { readonly '#': RequestField<infer Answer> } ? Returned<Answer> : unknown

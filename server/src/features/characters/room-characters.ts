@@ -64,7 +64,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   /** Undefined if the rules have no saved fields. */
   readonly belongings: SavedFieldSync | undefined
   readonly #parts: CharacterParts & SlotParts
-  /** By the `player` of the rules. A slot outlasts the stay, so that an `async` `onLeave` can still read it. */
+  /** By the `player` of the rules. A slot outlasts its player, so that an `async` `onLeave` can still read it. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
   readonly #bySeat: (LoadedCharacter | undefined)[] = []
   /** By key: the players who have their character, and those who wait for it. */

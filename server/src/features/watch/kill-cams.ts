@@ -161,7 +161,7 @@ export class KillCams implements RoomFeature, StateOwner {
     for (let i = this.#streams.length - 1; i >= 0; i--) {
       const stream = this.#streams[i] as KillCamStream
       const { watch, watcher } = stream
-      if (watch === undefined || watcher.stay.state === 'gone') {
+      if (watch === undefined || watcher.presence.state === 'gone') {
         this.#end(stream)
         stream.end(tick)
         this.#streams.splice(i, 1)

@@ -55,13 +55,8 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
     else pending.set(effect.id, { ...effect, tick: Number.MAX_SAFE_INTEGER })
   }
   effects.adopt({ stateTables })
-  const hooks = { running: 0 }
   const copies = { record() {}, isCommitted: () => !mayBeStale, endOutput() {} }
-  const ending = new RoomEnding(
-    { id, effects, hooks, save, lastSave, timer, log, released() {} },
-    copies,
-    HEAD_START_MS,
-  )
+  const ending = new RoomEnding({ id, effects, save, lastSave, timer, log, released() {} }, copies, HEAD_START_MS)
   ending.start()
-  return { id, hooks, effects, ending }
+  return { id, hooks: { running: 0 }, effects, ending }
 }

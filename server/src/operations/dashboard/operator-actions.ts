@@ -80,7 +80,9 @@ function isSuspendedHere({ lifecycle, time, notifier }: ServerRoom): boolean {
 
 /** `args.player` is the player's id. A seat could belong to another player by now. */
 export function playerOf(room: ServerRoom, args: Args): ServerPlayer {
-  const found = room.seats.players.find(({ id, seated, stay }) => id === args.player && seated && stay.state === 'here')
+  const found = room.seats.players.find(
+    ({ id, seated, presence }) => id === args.player && seated && presence.state === 'here',
+  )
   if (found !== undefined) return found
   const problem = `the room "${room.id}" has no player with the id ${JSON.stringify(args.player)}.`
   throw new NetError('BAD_ARGUMENT', problem, 'The player may have left.')

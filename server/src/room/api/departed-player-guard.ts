@@ -4,7 +4,7 @@ import type { Log } from '../../log/log-line.ts'
 import { matchIdOf } from '../state/match-id.ts'
 
 /** One player's time in a room. `async` functions of the rules may outlast it. */
-export interface Stay {
+export interface Presence {
   /** The room's check of calls for players who have left. Undefined for spectators. */
   readonly lateCalls: DepartedPlayerGuard | undefined
   /** Wakes the player's room. Undefined for spectators. */
@@ -54,8 +54,8 @@ export class DepartedPlayerGuard {
   }
 
   /** Call this when the rules do something for a player. If it has left, warns in development. */
-  check(player: string, stay: Stay, call: string): void {
-    if (stay.state !== 'gone') return
+  check(player: string, presence: Presence, call: string): void {
+    if (presence.state !== 'gone') return
     if (!this.development || this.warned.has(call)) return
     this.warned.add(call)
     const message = `${call} did nothing, because the player has left. In timers, and in the function that an async rule returns, look at \`player.hasLeft\` first.`

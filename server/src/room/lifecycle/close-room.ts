@@ -48,7 +48,7 @@ export function closeRoom(
   reason: CloseReason,
   isStopping: boolean,
 ): RoomEnding {
-  const { match, hooks, timers, effects, features, closePolicy, output } = parts
+  const { match, timers, effects, features, closePolicy, output } = parts
   const { saves } = features.services
   const { id, standby, timer, log, onEffectsDone } = options
   // A copy from before the first tick begins anew, so it needs no end.
@@ -72,7 +72,6 @@ export function closeRoom(
   const remains = {
     id,
     effects,
-    hooks: hooks.calls,
     save: saves?.run,
     lastSave: saves?.lastSave,
     timer,

@@ -34,7 +34,6 @@ export interface EndCopies {
 export interface EndingParts {
   readonly id: string
   readonly effects: SideEffectQueue
-  readonly hooks: { readonly running: number }
   readonly save: SaveStatus | undefined
   readonly lastSave?: LastSaveControl | undefined
   readonly timer: TickTimer | undefined
@@ -47,7 +46,7 @@ export interface EndingParts {
 const KEEP_MS = 60_000
 /** The same, if players wait for a new room with this id. A cluster creates it only after the standbys let go. */
 const SHORT_KEEP_MS = 5_000
-/** How long a journal waits for the last save and for `async` hooks. For effects, it waits without limit. */
+/** How long a journal waits for the last save. For effects, it waits without limit. */
 const MAX_MS = 600_000
 /** Most effects are done by then, so the outbox file exists only in times of trouble. */
 const FILE_AFTER_MS = 1_000
@@ -56,7 +55,7 @@ const POLL = { firstMs: 20, forMs: 1_000, laterMs: 500 }
 export class RoomEnding {
   /**
    * - `committing`: the copies lack the end, so nothing of it leaves.
-   * - `finishing`: effects, `async` hooks and the last save run, and the copies could repeat them.
+   * - `finishing`: effects and the last save run, and the copies could repeat them.
    * - `released`: the room's id is free. What is unfinished runs on.
    * - `over`: all is done, or left to another process.
    */
@@ -74,7 +73,7 @@ export class RoomEnding {
   #handover: EffectHandover | undefined
   #fileHandover: EffectHandover | undefined
   #isJournaled: boolean
-  /** The effects that `async` hooks have added since the copies were let go. */
+  /** The effects that `onUnload` has added since the copies were let go. */
   readonly #unrecorded = new Set<string>()
   #committed = () => {}
   #finished = () => {}
@@ -237,7 +236,7 @@ export class RoomEnding {
     return this.#copies?.isCommitted() !== false || this.#ageMs >= this.#commitWithinMs
   }
 
-  /** An `async` hook may have added another record. */
+  /** `onUnload` may have added another record. */
   get #mayRunEffects(): boolean {
     return this.state !== 'committing' && this.#isRecorded
   }
@@ -249,10 +248,10 @@ export class RoomEnding {
   }
 
   #settle(): void {
-    const { effects, hooks, lastSave } = this.#parts
+    const { effects, lastSave } = this.#parts
     if (this.state === 'over' && effects.size === 0) this.#stopPolling()
     if (this.state === 'committing' || this.state === 'over') return
-    const isBusy = this.hasDurableWork || (this.#hadCopies && hooks.running > 0)
+    const isBusy = this.hasDurableWork
     if (!isBusy || (this.#ageMs >= KEEP_MS && !this.needsStandbys)) this.release()
     if (isBusy && this.#ageMs < MAX_MS) return
     if (effects.size > 0) return

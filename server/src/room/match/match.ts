@@ -36,7 +36,7 @@ export interface Stepper {
   step(tick: number): void
 }
 
-/** What happens only once: the end of a player's stay or of the match, or the answer of the effect with this id. */
+/** What happens only once: a player's leave, the end of the match, or the answer of the effect with this id. */
 export type Occasion =
   | {
       readonly player: string

@@ -62,8 +62,12 @@ export class RpcResponder {
     let send = (): void => {}
     let saved: Promise<void> | undefined
     const options = {
-      finish: (result: unknown) => void (send = this.answer(asked, result)),
-      onSave: (promise: Promise<void>) => void (saved = promise),
+      finish: (result: unknown) => {
+        send = this.answer(asked, result)
+      },
+      onSave: (promise: Promise<void>) => {
+        saved = promise
+      },
     }
     try {
       const result = this.hookRunner.transact(asked.player, run, options)
@@ -119,13 +123,13 @@ export class RpcResponder {
     this.send(asked, FAILED)
   }
 
-  private canReach({ stay }: ServerPlayer): boolean {
-    return stay.state === 'here' && !this.hookRunner.isElsewhere
+  private canReach({ presence }: ServerPlayer): boolean {
+    return presence.state === 'here' && !this.hookRunner.isElsewhere
   }
 
   private send({ player, number }: Asked, outcome: number, content: unknown = null): void {
     if (number === 0 || !this.canReach(player)) return
-    player.stay.wakeRoom?.()
+    player.presence.wakeRoom?.()
     // The client waits for the snapshot of the answer's tick. If no snapshot can show an effect, any will do.
     const { game, openTick } = this.match
     const tick = isMessageOnly(game) && game.events.length === 0 ? 0 : openTick

@@ -1,7 +1,7 @@
 /** The `player` object that the game's server code gets. */
 import { NetError } from '@tickmesh/shared'
 import { FULL_TEXTS, nameHabits, type PlainObject, printAsPlain } from '@tickmesh/shared/internal'
-import type { Stay } from '../api/departed-player-guard.ts'
+import type { Presence } from '../api/departed-player-guard.ts'
 import { checkedGrace, type Grace } from '../api/grace.ts'
 import type { Player, PlayerStats, WatchOptions } from '../api/rules-api.ts'
 import type { PlayerConnection } from '../connection/player-connection.ts'
@@ -28,7 +28,7 @@ export interface PlayerWatches {
 interface PlayerParts {
   readonly seat: number
   readonly who: Newcomer
-  readonly stay: Stay
+  readonly presence: Presence
   readonly awayTicks: number
   readonly attributes: AttributeSet
   readonly connection: PlayerConnection
@@ -77,18 +77,18 @@ export class PlayerFacade implements Player {
   /** Call this when the rules do something for a player. `call` is what they have called, such as `room.send`. */
   static checkPresence(player: object, call: string): void {
     if (!(#parts in player)) return
-    const { who, stay } = player.#parts
-    stay.wakeRoom?.()
-    stay.lateCalls?.check(who.id, stay, call)
+    const { who, presence } = player.#parts
+    presence.wakeRoom?.()
+    presence.lateCalls?.check(who.id, presence, call)
   }
 
   /** Each room has one guard, so it also tells whose player this is, even after the player has left. */
-  static guardOf(player: PlayerFacade): Stay['lateCalls'] {
-    return player.#parts.stay.lateCalls
+  static guardOf(player: PlayerFacade): Presence['lateCalls'] {
+    return player.#parts.presence.lateCalls
   }
 
   get hasLeft(): boolean {
-    return this.#parts.stay.state !== 'here'
+    return this.#parts.presence.state !== 'here'
   }
 
   get connected(): boolean {
@@ -132,12 +132,12 @@ export class PlayerFacade implements Player {
   }
 
   get awayMs(): number {
-    this.#parts.stay.wakeRoom?.()
+    this.#parts.presence.wakeRoom?.()
     return (this.#parts.awayTicks * 1000) / this.#tickRate
   }
 
   get idleMs(): number {
-    this.#parts.stay.wakeRoom?.()
+    this.#parts.presence.wakeRoom?.()
     return this.#parts.input.idle.ms
   }
 
@@ -147,7 +147,7 @@ export class PlayerFacade implements Player {
 
   setAttributes(patch: Readonly<Record<string, unknown>>): void {
     PlayerFacade.checkPresence(this, 'player.setAttributes')
-    if (this.#parts.stay.state !== 'gone') this.#parts.attributes.merge(patch)
+    if (this.#parts.presence.state !== 'gone') this.#parts.attributes.merge(patch)
   }
 
   get stats(): PlayerStats {

@@ -5,7 +5,7 @@
 import { NetError } from '@tickmesh/shared'
 import { is, MAX_TEAM, type World } from '@tickmesh/shared/internal'
 import type { Log } from '../../log/log-line.ts'
-import type { Stay } from '../api/departed-player-guard.ts'
+import type { Presence } from '../api/departed-player-guard.ts'
 import type { Transaction } from '../match/transaction.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable, table } from '../state/replicated-table.ts'
@@ -20,7 +20,7 @@ export interface RatedTeams {
 interface TeamMember {
   readonly seat: number
   readonly who: { readonly identity?: unknown }
-  readonly stay: Pick<Stay, 'state'>
+  readonly presence: Pick<Presence, 'state'>
 }
 
 const WARNINGS = {
@@ -74,7 +74,7 @@ export class PlayerTeams implements StateOwner {
   }
 
   of(player: TeamMember): number {
-    return player.stay.state === 'gone' && this.#world.game.teams !== undefined ? 0 : (this.#teams.get(player) ?? 0)
+    return player.presence.state === 'gone' && this.#world.game.teams !== undefined ? 0 : (this.#teams.get(player) ?? 0)
   }
 
   /** Call this before `onJoin`, or with the `saved` team of a player whose room has slept. */
@@ -110,7 +110,7 @@ export class PlayerTeams implements StateOwner {
     }
     this.#transaction.enter()
     if (!isShared) this.#warn('team-not-shared')
-    const change = player.stay.state === 'gone' ? undefined : this.#ranked()?.changeTeam(player.who.identity, team)
+    const change = player.presence.state === 'gone' ? undefined : this.#ranked()?.changeTeam(player.who.identity, team)
     if (change === 'refused') return this.#warn('ranked-team-kept')
     if (change === 'dealt') this.#warn('ranked-teams-dealt')
     const before = this.#teams.get(player) ?? 0
@@ -122,7 +122,7 @@ export class PlayerTeams implements StateOwner {
     const { game, ints } = this.#world
     this.#teams.set(player, team)
     // The seat of a player who is gone may be somebody else's.
-    if (player.stay.state === 'gone') return
+    if (player.presence.state === 'gone') return
     const { seat } = player
     // An evicted seat has no row in the world.
     if (seat > game.maxPlayers) return

@@ -4,7 +4,7 @@
  */
 import type { CloseReason } from '@tickmesh/shared'
 import type { CompiledGame, Link } from '@tickmesh/shared/internal'
-import type { DepartedPlayerGuard, Stay } from '../api/departed-player-guard.ts'
+import type { DepartedPlayerGuard, Presence } from '../api/departed-player-guard.ts'
 import type { Player } from '../api/rules-api.ts'
 import { type ConnectionOptions, PlayerConnection } from '../connection/player-connection.ts'
 import { ReceivedMessageCounter } from '../connection/received-message-counter.ts'
@@ -47,7 +47,7 @@ export class ServerPlayer {
    */
   readonly known = { isListed: false, isAway: false, changes: 0, hasWelcome: false }
   readonly forRules: Player
-  readonly stay: Stay
+  readonly presence: Presence
   reservation: Reservation | undefined
   /** True from the moment that `onJoin` runs until the player leaves. */
   seated = false
@@ -70,7 +70,7 @@ export class ServerPlayer {
     this.id = who.id
     this.seat = seat
     this.who = who
-    this.stay = {
+    this.presence = {
       lateCalls: options.lateCalls,
       wakeRoom: options.wakeRoom,
       state: 'here',

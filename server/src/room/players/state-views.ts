@@ -67,9 +67,9 @@ export class StateViews {
   }
 
   tell(player: ServerPlayer): void {
-    const { seated, stay, connection } = player
+    const { seated, presence, connection } = player
     // The rules may have removed all that `view` needs for a player who leaves.
-    if (!seated || stay.state !== 'here' || connection.isEnding || connection.welcome === 'missing') return
+    if (!seated || presence.state !== 'here' || connection.isEnding || connection.welcome === 'missing') return
     const shown = this.#shown.get(player)
     const change = shown && this.#change(shown, player)
     if (change !== undefined) connection.send(change.bytes)

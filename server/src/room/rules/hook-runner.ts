@@ -85,7 +85,10 @@ export class HookRunner {
     this.backOff = new BackOff(match.game.tickRate)
     const { listeners } = match.transaction
     listeners.onLastingChange = () => this.running?.onLastingChange?.()
-    if (options.development) listeners.onFirstWrite = () => void (this.firstWrite = new Error('the first write'))
+    if (!options.development) return
+    listeners.onFirstWrite = () => {
+      this.firstWrite = new Error('the first write')
+    }
   }
 
   /**

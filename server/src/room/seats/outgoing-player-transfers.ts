@@ -182,8 +182,8 @@ function isDeparture(value: unknown): value is Departure {
   return isName(player) && isHash(known) && isHash(newest) && isTravel(to) && isTime(untilMs)
 }
 
-function isStaying({ stay, connection: { endReason } }: ServerPlayer): boolean {
-  return stay.state === 'here' && (endReason === undefined || RECONNECTABLE_CODES.has(endReason.code))
+function isStaying({ presence, connection: { endReason } }: ServerPlayer): boolean {
+  return presence.state === 'here' && (endReason === undefined || RECONNECTABLE_CODES.has(endReason.code))
 }
 
 function isArriving({ connection, input, snapshots }: ServerPlayer): boolean {

@@ -46,10 +46,12 @@ export class PendingJoins {
   add(player: ServerPlayer, promise: Promise<unknown>, nowMs: number): void {
     const join: Join = { untilMs: this.joins.get(player)?.untilMs ?? nowMs + MAX_JOIN_MS, state: 'waiting' }
     this.joins.set(player, join)
-    player.stay.isJoining = true
-    const settle = (isDone: boolean) => void (join.state = isDone ? 'done' : 'settled')
+    player.presence.isJoining = true
+    const settle = (isDone: boolean) => {
+      join.state = isDone ? 'done' : 'settled'
+    }
     promise.then(
-      (value) => settle(typeof value !== 'function' && player.stay.state === 'here'),
+      (value) => settle(typeof value !== 'function' && player.presence.state === 'here'),
       () => settle(false),
     )
     this.hookRunner.defer(promise, {
@@ -68,7 +70,7 @@ export class PendingJoins {
 
   /** Returns whether the player was joining. */
   remove(player: ServerPlayer): boolean {
-    player.stay.isJoining = false
+    player.presence.isJoining = false
     return this.joins.delete(player)
   }
 

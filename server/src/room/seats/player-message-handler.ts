@@ -93,7 +93,7 @@ export class PlayerMessageHandler implements Participant {
     byteLength: number,
     quota: MessageQuota,
   ): boolean {
-    this.player.stay.wakeRoom?.()
+    this.player.presence.wakeRoom?.()
     return this.parts.inbox.receive(this.player, index, values, byteLength, quota)
   }
 
@@ -103,7 +103,7 @@ export class PlayerMessageHandler implements Participant {
   }
 
   wake(): void {
-    this.player.stay.wakeRoom?.()
+    this.player.presence.wakeRoom?.()
     endIdle(this.player, this.parts.match)
   }
 

@@ -60,9 +60,9 @@ export class ReturningPlayers {
 
   /** Undefined for a player who was never let in, or was kicked. */
   #accountInRoom(player: ServerPlayer): string | undefined {
-    const { who, hasSat, stay } = player
+    const { who, hasSat, presence } = player
     if (who.isBot === true || isKicked(player)) return undefined
-    return hasSat || stay.isJoining || this.#admitted.has(who) ? accountOf(who.identity) : undefined
+    return hasSat || presence.isJoining || this.#admitted.has(who) ? accountOf(who.identity) : undefined
   }
 }
 

@@ -67,7 +67,7 @@ export class SeatAllocator {
     if (this.locksOut(player.who)) return false
     if (player.seat <= seats && this.taken <= seats) return true
     const isAhead = (other: ServerPlayer) =>
-      other.stay.state !== 'gone' && !behind.includes(other) && (isPerson(other) || !isPerson(player))
+      other.presence.state !== 'gone' && !behind.includes(other) && (isPerson(other) || !isPerson(player))
     return player.seat <= seats && this.countInUse(isAhead) <= seats
   }
 

@@ -157,7 +157,7 @@ export class Seats {
   leave(player: ServerPlayer, reason: CloseReason, isByServer = false): void {
     const { connection, who } = player
     const why = connection.endReason ?? reason
-    player.stay.wakeRoom?.()
+    player.presence.wakeRoom?.()
     player.snapshots.idle.tick = -1
     player.input.buffer.idleEndTick = -1
     connection.detach()
@@ -178,7 +178,7 @@ export class Seats {
     const { time, match } = this.parts
     player.leaveReason = reason
     player.changeTick = reason.code === 'LEFT' && !match.inTick ? time.tickOfArrival(match.tick) : 0
-    player.stay.state = player.seated ? 'leaving' : 'gone'
+    player.presence.state = player.seated ? 'leaving' : 'gone'
     this.leaving.push(player)
     // A failed join does not use up the reservation. Restore it before another player can get the seat.
     const { hasSat, reservation } = player
@@ -243,7 +243,7 @@ export class Seats {
     player.connection.detach()
     prepare(player)
     this.callOnLeave(player, reason)
-    player.stay.state = 'gone'
+    player.presence.state = 'gone'
     this.seated.delete(seat)
     this.players.splice(this.players.indexOf(player), 1)
   }
@@ -334,7 +334,7 @@ export class Seats {
     // A persistent room has not known its kicks while it woke.
     const kick = this.parts.kicks.refusalOf(personOf(player.who))
     if (kick !== undefined || !this.free.mayKeep(player, this.joining)) {
-      player.stay.state = 'gone'
+      player.presence.state = 'gone'
       return player.connection.end((kick ?? noSeat(this.options.id, match)).reason)
     }
     setPresent(match.sim, player.seat, true)
@@ -368,7 +368,7 @@ export class Seats {
     this.parts.hooks.failed('onJoin', error, player)
     this.pendingJoins.remove(player)
     this.undoEntry(player)
-    player.stay.state = 'gone'
+    player.presence.state = 'gone'
     if (reason.code === 'INTERNAL' && player.who.isBot !== true) this.options.onJoinSettled?.(true)
     if (reason.code === 'TIMED_OUT') this.options.onJoinFailed?.(player.who.identity)
     // Any other client tries again, so its seat stays reserved.
@@ -414,7 +414,7 @@ export class Seats {
     this.parts.inbox.finish(player)
     player.seated = false
     if (owesLeave) this.callOnLeave(player, reason)
-    player.stay.state = 'gone'
+    player.presence.state = 'gone'
     this.free.returning.leftBy(player)
     addPlayer(this.past, player)
     this.players.splice(this.players.indexOf(player), 1)
@@ -430,7 +430,7 @@ export class Seats {
     const { hooks } = this.parts
     // A player whose `async` `onJoin` has only just finished is not visible yet.
     this.seated.set(player.seat, player.forRules)
-    player.stay.state = 'leaving'
+    player.presence.state = 'leaving'
     const { id, seat, snapshots, who } = player
     hooks.occasion = { player: id, seat, firstTick: snapshots.firstTick, account: accountOf(who.identity) }
     hooks.call('onLeave', player, (rules, room) => rules.onLeave?.(room, player.forRules, reason))
@@ -459,7 +459,7 @@ export class Seats {
       // This tells a client that is still joining whether it may join anew.
       if (!player.seated && player.connection.welcome === 'missing') player.connection.end(reason, true)
       player.seated = false
-      player.stay.state = 'gone'
+      player.presence.state = 'gone'
       const { isOpen } = player.connection
       const link = player.connection.detach()
       if (isOpen && bye !== undefined) link.send('reliable', bye)
@@ -474,11 +474,11 @@ export class Seats {
     const { changes } = this.parts.notifier
     const { savedSeats } = this.parts.features.services
     for (const player of this.players) {
-      player.stay.state = 'leaving'
+      player.presence.state = 'leaving'
       const owesLeave = player.seated || this.pendingJoins.owesLeave(player)
       if (owesLeave && callsRules && savedSeats?.keeps(player) !== true)
         this.callOnLeave(player, player.leaveReason ?? reason)
-      player.stay.state = 'gone'
+      player.presence.state = 'gone'
       changes.tell(player)
       player.seated = false
       player.connection.end(reason)
