@@ -187,7 +187,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
     const causes = {
       'format 99': url,
       password: url.replace('secret', 'secret2'),
-      'CREATE on its schema': urlOf('postgres'),
+      'tickmesh migrate-database': urlOf('postgres'),
       "database's URL": `${url}?tsl`,
     }
     for (const [cause, wrong] of Object.entries(causes))

@@ -64,7 +64,7 @@ describe('SQLite', () => {
     for (const sql of [...statements])
       for (const { detail } of store.query(`EXPLAIN QUERY PLAN ${sql}`)) {
         expect(detail, sql).not.toMatch(
-          /^SCAN (tickmesh_)?(outbox|deliveries|receipts|own|other|saved|scores|logins|runs|results|earlier|decisions)/,
+          /^SCAN (tickmesh_)?(outbox|deliveries|receipts|own|other|saved|scores|logins|runs|results|earlier|decisions)(?! USING INDEX tickmesh_deliveries_listed)/,
         )
         if (sql.includes('ORDER BY score')) expect(detail, sql).not.toMatch(/SCAN|TEMP B-TREE/)
       }

@@ -39,6 +39,8 @@ export const MOVE_DELIVERIES = `${createOutbox(FORMER_OUTBOX)};
   );
   CREATE INDEX IF NOT EXISTS tickmesh_deliveries_owner ON tickmesh_deliveries (owner);
   CREATE INDEX IF NOT EXISTS tickmesh_deliveries_age ON tickmesh_deliveries (state, added_ms);
+  CREATE INDEX IF NOT EXISTS tickmesh_deliveries_listed ON tickmesh_deliveries (added_ms, serial, id)
+    WHERE state || '' NOT IN ('applied', 'dropped');
 
   CREATE TABLE IF NOT EXISTS tickmesh_receipts (
     hash text COLLATE "C" PRIMARY KEY,

@@ -18,7 +18,8 @@ const RECEIPT_MS = RECEIPT_DAYS * 86_400_000
 const STATE = `COALESCE(own.state, '')`
 const IS_PENDING = `${STATE} = 'pending'`
 const IS_UNSETTLED = `${STATE} IN ('pending', 'dropping')`
-const LISTED_STATES = `('pending', 'dropping', 'refused')`
+/** The condition of an index. It is spelt so that no other statement can use that index. */
+const IS_LISTED = `state || '' NOT IN ('applied', 'dropped')`
 /** A delivery may wait for longer than its receipt is kept. */
 const KNOWN = `SELECT digest FROM tickmesh_receipts WHERE hash = :receipt
   UNION ALL SELECT digest FROM tickmesh_deliveries WHERE id = :id`
@@ -184,10 +185,10 @@ export const DELIVERY_SQL: Transactions<keyof DeliveryOperations> = {
       {
         as: 'entries',
         sql: `${ENTRIES} WHERE owner IN (SELECT key FROM tickmesh_saved WHERE account = :account)
-              AND ${STATE} IN ${LISTED_STATES} ${PAGE}`,
+              AND state NOT IN ('applied', 'dropped') ${PAGE}`,
         endsIf: 'some',
       },
-      { as: 'entries', sql: `${ENTRIES} WHERE :account IS NULL AND state IN ${LISTED_STATES} ${PAGE}` },
+      { as: 'entries', sql: `${ENTRIES} WHERE :account IS NULL AND ${IS_LISTED} ${PAGE}` },
     ],
     result: ({ entries }) => typed(entries),
   },

@@ -5,9 +5,11 @@ import type { Store } from '../../store/store-api.ts'
 import type { LoadedCharacter } from '../characters/loaded-character.ts'
 import type { RoomCharacters } from '../characters/room-characters.ts'
 import type { SaveSession } from '../saves/save-session.ts'
+import type { SettledDeliveries } from './settled-deliveries.ts'
 
 export interface DeliveryReaderParts {
   readonly run: SaveSession
+  readonly settled: SettledDeliveries
   readonly characters: Pick<RoomCharacters, 'holderOf'>
   /** A failed read must not look like an outage. The next renewal causes another. */
   readonly unwatched: Store
@@ -62,10 +64,10 @@ export class DeliveryReader {
   }
 
   #drop(delivery: StoredDelivery): void {
-    const { characters, run, onArrival } = this.#parts
+    const { characters, settled, onArrival } = this.#parts
     const slot = characters.holderOf(delivery.owner)
     // If the room has applied it already, the operator learns that from the save.
-    if (slot === undefined || run.deliveries.get(delivery.id) !== undefined) return
+    if (slot === undefined || settled.get(delivery.id) !== undefined) return
     if (this.#isReading) this.#dropped.add(delivery.id)
     this.inbox.set(delivery.id, { ...delivery, slot, isDropping: true })
     onArrival()
@@ -79,11 +81,11 @@ export class DeliveryReader {
   }
 
   #read(): void {
-    const { run, characters, unwatched, handlers, onArrival } = this.#parts
+    const { run, settled, characters, unwatched, handlers, onArrival } = this.#parts
     if (this.#isReading || this.#keys.size === 0) return
     const slots = new Map([...this.#keys].map((key) => [key, characters.holderOf(key)]))
     this.#keys.clear()
-    const known = [...this.inbox.values(), ...run.deliveries.all]
+    const known = [...this.inbox.values(), ...settled.all]
     if (run.id === undefined || run.state !== 'open' || known.length >= MAX_IN_ROOM) return
     // These may be settled and forgotten before the answer arrives. What the room forgot earlier is settled in the database.
     const except = known.filter(({ owner }) => slots.has(owner)).map(({ id }) => id)

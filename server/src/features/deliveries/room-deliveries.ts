@@ -54,7 +54,6 @@ export class RoomDeliveries implements RoomFeature {
   }
 
   #settleAll(): void {
-    const { run } = this.#parts
     for (const delivery of this.reader.inbox.values()) {
       const { id, owner, slot } = delivery
       const settled = slot.isLeft ? undefined : this.#apply(delivery)
@@ -62,7 +61,7 @@ export class RoomDeliveries implements RoomFeature {
       this.reader.inbox.delete(id)
       this.#backOff.forget(id)
       if (settled === undefined) continue
-      run.deliveries.set({ ...settled, owner })
+      this.#parts.settled.set({ ...settled, owner })
       slot.saveNow()
     }
   }

@@ -20,6 +20,7 @@ import { type SavedField, savedFieldsOf } from '../characters/saved-fields.ts'
 import { CharacterAnswers } from '../deliveries/character-answers.ts'
 import type { OwnedEffects } from '../deliveries/owned-effects.ts'
 import { RoomDeliveries } from '../deliveries/room-deliveries.ts'
+import type { SettledDeliveries } from '../deliveries/settled-deliveries.ts'
 import { PersistentWorld, type WorldParts } from '../worlds/persistent-world.ts'
 import { WorldClaim } from '../worlds/world-claim.ts'
 import { type LoadingRoom, WorldLoader } from '../worlds/world-loader.ts'
@@ -44,6 +45,7 @@ interface SessionParts {
   readonly run: SaveSession
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
+  readonly settled: SettledDeliveries
   /** The saved fields of all games of the server that share the room's character. */
   allFields(): readonly SavedField[]
   /** Whether any game of the server handles deliveries of this name. */

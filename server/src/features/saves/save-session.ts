@@ -98,7 +98,6 @@ export class SaveSession implements SaveStatus {
   room = NO_ROOM
   world: SaveSessionWorld | undefined
   readonly ticks: SessionTicks
-  readonly deliveries = new SettledDeliveries()
   /** The save that was under way when the room ended. It may arrive or not, so even a dropped last save repeats it. */
   #replaced: Pending | undefined
   /** The contents of the earlier tick to which an ended room reverts, if that is newer than its last save. */
@@ -108,6 +107,7 @@ export class SaveSession implements SaveStatus {
   readonly #host: SaveSessionHost
   readonly #sender: SaveSender
   readonly #owned: OwnedEffects
+  readonly #deliveries: SettledDeliveries
   readonly #rows = new Map<string, Row>()
   /** Keys of rows whose newest state the standbys lack. */
   readonly #unnoted = new Set<string>()
@@ -130,12 +130,14 @@ export class SaveSession implements SaveStatus {
     host: SaveSessionHost,
     firstWaitShare: number,
     owned = new OwnedEffects(),
+    deliveries = new SettledDeliveries(),
     ticks = new SessionTicks(),
     sender = new SaveSender(host),
   ) {
     this.#sender = sender
     this.ticks = ticks
     this.#owned = owned
+    this.#deliveries = deliveries
     this.#waitShare = firstWaitShare
     this.#host = host
   }
@@ -260,7 +262,7 @@ export class SaveSession implements SaveStatus {
     for (const row of this.#rows.values()) {
       const { key, hold, isChanged, isLeft, mayBeFree } = row
       const changed = isChanged
-        ? this.deliveries.addTo(key, this.#owned.addTo(key, row.content))
+        ? this.#deliveries.addTo(key, this.#owned.addTo(key, row.content))
         : (this.#reverted?.get(key) ?? repeated?.find((one) => one.key === key)?.content)
       const content = key === world?.key ? WORLD_ROW : changed
       // A restored database may be older than the join of a player who has left since.
@@ -361,7 +363,7 @@ export class SaveSession implements SaveStatus {
       const row = this.#rows.get(key)
       if (row !== undefined && row.firstSave > lastSave) this.stop('lost')
       // A handler may have changed only other rows, and the character's next room runs it again.
-      if (this.#owned.isUnsaved(key) || this.deliveries.of(key).length > 0) this.stop('lost')
+      if (this.#owned.isUnsaved(key) || this.#deliveries.of(key).length > 0) this.stop('lost')
       if (this.state === 'lost' || row?.isLeft === false) return false
     }
     for (const key of keys) if (this.#rows.delete(key)) this.#unnoted.add(key)
@@ -377,7 +379,7 @@ export class SaveSession implements SaveStatus {
     this.#known = [save.id]
     for (const { key, frees } of save.rows) if (frees && this.#rows.delete(key)) this.#unnoted.add(key)
     this.#owned.confirmed(save.rows)
-    this.deliveries.confirmed(save.rows)
+    this.#deliveries.confirmed(save.rows)
     for (const { resolve } of waiters) resolve()
     if (this.state === 'ending') {
       for (const { resolve } of this.#waiters.splice(0)) resolve()
@@ -487,7 +489,7 @@ export class SaveSession implements SaveStatus {
       this.#rows.set(key, { key, hold, content, firstSave, isChanged: true, isLeft, mayBeFree: isLeft })
       this.#unnoted.add(key)
     }
-    for (const rows of [this.#owned, this.deliveries]) rows.inherit(stateTables, (key) => this.#rows.has(key))
+    for (const rows of [this.#owned, this.#deliveries]) rows.inherit(stateTables, (key) => this.#rows.has(key))
     this.id = run.id
     this.#known = knownSavesOf(run)
     this.ticks.isAssumed = tick !== undefined && run.savedTick === undefined && !hasEnded(stateTables)
@@ -499,7 +501,7 @@ export class SaveSession implements SaveStatus {
   /** Adds notes for the standbys: about all, or about what has changed. Without `notes`, only forgets the changes. */
   note(notes: StateNote[] | undefined, which: 'all' | 'changes'): void {
     this.#owned.note(notes, which)
-    this.deliveries.note(notes, which)
+    this.#deliveries.note(notes, which)
     if (which === 'all') for (const note of this.#noted.values()) notes?.push(note)
     if (which === 'all' || this.id === undefined || (this.#isRunNoted && this.#unnoted.size === 0)) return
     if (notes !== undefined) this.#noteChanges(notes)

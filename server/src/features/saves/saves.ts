@@ -20,6 +20,7 @@ import { ArrivingCharacters } from '../characters/arriving-characters.ts'
 import { checkDefinition, type Definition, nameOf } from '../characters/character-data.ts'
 import { type SavingGame, savedFieldsOf } from '../characters/saved-fields.ts'
 import { OwnedEffects } from '../deliveries/owned-effects.ts'
+import { SettledDeliveries } from '../deliveries/settled-deliveries.ts'
 import { Outbox } from '../outbox/outbox.ts'
 import { outboxServerOf } from '../outbox/outbox-server.ts'
 import type { Ranking } from '../ranked/ranking.ts'
@@ -202,7 +203,7 @@ export class Saves {
       throw error
     }
     if (parts.rules.character === undefined && !lasts) return undefined
-    const owned = new OwnedEffects()
+    const [owned, settled] = [new OwnedEffects(), new SettledDeliveries()]
     const ticks = parts.features.add(new SessionTicks())
     const { slicedJobs, clock, wallMs = () => clock.nowMs() } = parts.options
     const erasures = new SeatErasures({ wallMs, onErased: (id) => run.room.onErased?.(id) })
@@ -211,6 +212,7 @@ export class Saves {
       this.#host,
       1 - ((this.#runs.size * GOLDEN_RATIO) % 1),
       owned,
+      settled,
       ticks,
       sender,
     )
@@ -223,7 +225,7 @@ export class Saves {
     const isHandledOnServer = (name: string) => this.games.some(({ rules }) => deliveryNamesOf(rules).includes(name))
     const { unwatched = database } = this.#host
     return new RoomSaves(
-      { run, loads, owned, allFields, isHandledOnServer, database, unwatched },
+      { run, loads, owned, settled, allFields, isHandledOnServer, database, unwatched },
       parts,
       lasts ? this.worlds : undefined,
       home,
