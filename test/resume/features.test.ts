@@ -129,7 +129,7 @@ const FEATURES = {
       closed: (gold) => expect([spectator.open, goldIn(spectator.debug.server)]).toEqual([false, gold]),
     }
   },
-  watch: ({ bob, player }) => {
+  watch: ({ core, bob, player }) => {
     let shown = []
     bob.onFrame((view, { watching }) => {
       shown = [watching?.seat, goldIn(view)]

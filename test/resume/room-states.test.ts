@@ -280,8 +280,8 @@ describe.each(ALL_WAYS)('by %s', (way) => {
         const waiting = await new Promise((resolve) => yard.store.ask('listEffects', { limit: 9, skip: 0 }, resolve))
         return expect(waiting).toMatchObject({ result: [{ name: 'post', data: '"a"' }] })
       }
-      if (way === 'upgrade' || way === 'waking')
-        return expect(yard.log).toMatch(/set aside.*1 × (timers.ring|effects.post)|3 × timers.ring/)
+      if (name === 'TIMERS' && (way === 'upgrade' || way === 'waking'))
+        return expect(yard.log).toMatch(/set aside.*[13] × timers.ring/)
       const core = yard.owner?.server.host.runner.roomNamed('main')
       expect(core === undefined || core === before || core.match.tick === 0).toBe(true)
       expect(yard.log).toContain(why)

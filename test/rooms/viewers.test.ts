@@ -194,7 +194,9 @@ describe('room.sendToViewers', () => {
     const { match, act } = await castle(NEAR)
     const rat = match.room.call(() => match.room.spawn('rat'))
     await act((room) => room.despawn(rat))
-    expect(() => say(match.room, rat, 'late')).toThrow('needs an entity of this room and this tick')
-    expect(() => say(match.room, undefined as never, 'none')).toThrow('needs an entity of this room and this tick')
+    for (const wrong of [rat, undefined as never])
+      expect(() => match.room.call(() => say(match.room, wrong, 'late'))).toThrow(
+        'needs an entity of this room and this tick',
+      )
   })
 })

@@ -39,10 +39,8 @@ describe('a player who travels', () => {
     const saving = [{ game: cave, rules: { ...caveRules, character: hero } }]
     const match = testMatch(town, { character: hero }, { games: saving })
     const ann = await match.join()
-    match.room.call(() => {
-      match.room.travel(playerOf(match.room), TO_CAVE)
-      hero.change([playerOf(match.room)], (data) => void data.gold--)
-    })
+    match.room.call(() => match.room.travel(playerOf(match.room), TO_CAVE))
+    match.room.call(() => hero.change([playerOf(match.room)], (data) => void data.gold--))
     await match.until(() => ann.roomId === 'cave-1', 2_000)
     expect(hero.of(playerOf(match.roomOf(cave, 'cave-1'))).gold).toBe(9)
   })
