@@ -1,9 +1,13 @@
 /** Takes a release's starters, and the games in its docs, from git. */
+import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { extract } from './release-sources.ts'
 
+const UPGRADE_STEPS = join(import.meta.dirname, '../upgrade-from-0.9.patch')
+/** The patch may also change the games' tests. */
+const PLAYED_FILES = ['--include', '*/src/*']
 const RAW_IMPORT = /^import (\w+) from '(.+)\?raw'/gm
 
 /** Returns a folder whose imports resolve to today's packages, and the names of the games in its `examples`. */
@@ -30,6 +34,12 @@ export async function unpackGames(commit: string): Promise<{ folder: string; gam
 export function copyGames(folder: string, target: string): string {
   const copy = mkdtempSync(join(target, 'games-'))
   cpSync(join(folder, 'examples'), copy, { recursive: true })
+  return copy
+}
+
+/** Applies the changelog's upgrade steps to a copy of the games, as their authors must. */
+export function upgradeGames(copy: string): string {
+  if (existsSync(UPGRADE_STEPS)) execFileSync('git', ['apply', ...PLAYED_FILES, UPGRADE_STEPS], { cwd: copy })
   return copy
 }
 

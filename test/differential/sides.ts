@@ -6,7 +6,7 @@ import { afterAll } from 'vitest'
 import { FOR_SHORT_RUNS, SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import type { Job, Match, Played, Trace } from './play/match.ts'
 import { LAST_RELEASE, unpackRelease } from './release-sources.ts'
-import { copyGames, unpackGames } from './released-games.ts'
+import { copyGames, unpackGames, upgradeGames } from './released-games.ts'
 
 const HERE = import.meta.dirname
 const FLAGS = [...SOURCE_FLAGS, ...FOR_SHORT_RUNS, '--min-semi-space-size=32']
@@ -39,8 +39,8 @@ export async function startSides(): Promise<Sides> {
   // Each mode has a copy of the games, so that their modules are in the same state for all three.
   const copies = {
     record: copyGames(folder, release),
-    replay: copyGames(folder, folder),
-    live: copyGames(folder, folder),
+    replay: upgradeGames(copyGames(folder, folder)),
+    live: upgradeGames(copyGames(folder, folder)),
   }
   return {
     games,

@@ -18,6 +18,9 @@ import {
 import { FIRST_GEMS, trades } from './trades.ts'
 import { merge, oneOf, type Setting, type Trait } from './trait.ts'
 
+/** With the trait `omitted-score`, a richer character gives the board no gold. */
+export const MAX_LISTED_GOLD = 30
+
 export function fields({ random }: Setting): Trait {
   const [max, trailLength] = [random.int(3, 3000), random.int(1, 9)]
   return {
@@ -77,7 +80,7 @@ export function saves(setting: Setting): Trait {
     initial: { gold: 0, choices: 0, gems: FIRST_GEMS },
     boards: ({ gold, choices }) => ({
       name: `chose ${choices}`,
-      scores: { choices, ...(!(has('omitted-score') && gold > 30) && { gold }) },
+      scores: { choices, ...(!(has('omitted-score') && gold > MAX_LISTED_GOLD) && { gold }) },
     }),
   })
   const payTicks = random.int(4, 8)
