@@ -15,6 +15,8 @@
  *   hung or full. Only servers with `keepMatches` have these.
  * - `late-boot`: a match's owner crashes with its standbys, or with all shards, and needs up to 40 s to start. Only shards with
  *   a disk each have this.
+ * - `lost-lease`: after the other faults, a match's owner is cut off from all shards for a minute, and so may be its standbys,
+ *   or all shards. Every sixth seed has this, and each seed that has no other fault.
  *
  * Some seeds have only `move`, `duplicate`, `reorder` and `wall`, which no player may notice. Every seventh has only
  * `slow`, and then no shard may be removed.
@@ -43,6 +45,7 @@ export const FAULTS = [
   'power-cut',
   'disk',
   'late-boot',
+  'lost-lease',
 ] as const
 
 export type FaultName = (typeof FAULTS)[number]

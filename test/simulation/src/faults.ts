@@ -11,9 +11,10 @@ import { hasCrashLoops, hasRestores } from './disk-faults.ts'
 import { FAULTS, type FaultName } from './fault-names.ts'
 import { type FeatureName, hasOwnDisks } from './game/feature-names.ts'
 import type { Machine } from './machine.ts'
+import { passUntil } from './pass-time.ts'
 import type { GameplayApi } from './play/gameplay-api.ts'
 import type { Match } from './play/match.ts'
-import { RETURN_MS } from './play/owners.ts'
+import { ownerOf, RETURN_MS } from './play/owners.ts'
 import { STEPS, StepFaults, type StepGround, type StepWhat, stepName, UPGRADE_STEPS } from './step-faults.ts'
 import { LOOP_CRASHES } from './throw-trials.ts'
 import type { Trace } from './trace.ts'
@@ -67,6 +68,9 @@ const GENTLE: ReadonlySet<FaultName> = new Set(['move', 'duplicate', 'reorder', 
 const GENTLE_EVERY = 11
 /** Some runs have only slow shards, so that they can check that none is removed. */
 const SLOW_EVERY = 7
+/** A minute without a lease doubles the time that a run takes. */
+const LOST_LEASE_EVERY = 6
+const LOST_LEASE_MS = 60_000
 /** A shard whose turns take longer is as good as frozen. */
 const LONGEST_TURN_MS = 1_000
 /** In this share of the cases all shards are slow at once, as when another program takes their machine's cores. */
@@ -98,6 +102,7 @@ export class Faults {
   /** True if clocks in this run may be wrong by up to 8 %. */
   readonly #wildClocks: boolean
   readonly #strikesSteps: boolean
+  readonly #losesLeases: boolean
   readonly #meanGapMs: number
   readonly #hasJournals: boolean
   readonly #hasOwnDisks: boolean
@@ -125,9 +130,10 @@ export class Faults {
     const needsCalm = features.some((name) => name === 'versions' || name === 'saves' || name === 'ranked')
     this.#wildClocks = random.next() < 0.3
     this.#meanGapMs = MEAN_GAPS_MS[needsCalm && !this.isGentle ? random.int(0, 2) : 0] ?? MEAN_GAP_MS
-    // `StepFaults` causes the fault `step`, so it is not chosen here.
+    // `StepFaults` causes the fault `step`, and `lost-lease` comes last, so they are not chosen here.
     const fits: Partial<Record<FaultName, boolean>> = {
       step: false,
+      'lost-lease': false,
       disk: this.#hasJournals,
       'restart-all': rare,
       'crash-loop': this.#hasJournals && hasCrashLoops(field.seed),
@@ -135,6 +141,7 @@ export class Faults {
       'late-boot': this.#hasOwnDisks,
     }
     const drawn = allowed.filter((name) => fits[name] !== false)
+    this.#losesLeases = allowed.includes('lost-lease') && (field.seed % LOST_LEASE_EVERY === 3 || given.length === 1)
     this.#strikesSteps = allowed.includes('step')
     this.#names = [...drawn, ...drawn.filter((name) => OFTEN.has(name))]
     const ground: StepGround = {
@@ -198,6 +205,34 @@ export class Faults {
       machine.recover()
       if (machine.process === undefined && (machine.index < shards || machine.boot > 0)) machine.start()
     }
+  }
+
+  /** Call this after `heal`. The other faults would make such a long one too costly. */
+  async strikeLast(): Promise<void> {
+    if (!this.#losesLeases) return
+    this.count++
+    this.struck.add('lost-lease')
+    const { time, network, trace, machines, play } = this.#field
+    const owners = play().rooms.flatMap((room) => ownerOf(machines, room) ?? [])
+    const owner = owners[Math.floor(owners.length * this.#random.next())]
+    const choices = owner === undefined ? [] : [[owner], [owner], [owner, ...this.#standbysOf(owner)]]
+    const victims = (choices[this.#random.int(0, 3)] ?? machines).map(({ index }) => index)
+    trace.add(time.now(), 'fault: lost-lease', -1, victims.join())
+    // The victims keep their clients and their database, so only the missing lease stops them.
+    for (const victim of victims)
+      for (const { index } of machines) {
+        if (index === victim) continue
+        network.cut(victim, index)
+        network.cut(index, victim)
+      }
+    await passUntil(time, time.now() + LOST_LEASE_MS)
+    network.heal()
+  }
+
+  #standbysOf(owner: Machine): Machine[] {
+    return this.#field.machines.filter(({ process }) =>
+      [...(process?.node.standby.held.values() ?? [])].some((copy) => copy.owner === owner.process?.shardId),
+    )
   }
 
   #later(): void {
@@ -266,6 +301,7 @@ export class Faults {
       case 'late-boot':
         return this.#bootLate()
       case 'step':
+      case 'lost-lease':
         return
     }
   }
@@ -393,9 +429,7 @@ export class Faults {
     const { machines, time } = this.#field
     const owner = machines.find(({ process }) => (process?.played.running.size ?? 0) > 0)
     if (owner === undefined || machines.some(({ journals }) => journals.mountsAtMs > 0)) return
-    const standbys = machines.filter(({ process }) =>
-      [...(process?.node.standby.held.values() ?? [])].some((copy) => copy.owner === owner.process?.shardId),
-    )
+    const standbys = this.#standbysOf(owner)
     const { min, max } = LATE_BOOT_MS
     const isAlone = this.#random.next() < 0.3 && this.isSpared(owner)
     const withStandbys = this.#random.next() < 0.5 && this.isSpared(owner, ...standbys)

@@ -91,6 +91,8 @@ export interface RunResult extends PlayCounts {
   readonly 'lost-welcomes'?: Readonly<Record<string, number>>
   readonly people?: Readonly<Record<string, number>>
   readonly 'saved-seats'?: Readonly<Record<string, number>>
+  readonly routes?: Readonly<Record<string, number>>
+  readonly erasures?: Readonly<Record<string, number>>
   readonly growth?: Readonly<Record<string, number>>
   readonly bank?: Readonly<Record<string, number>>
   /** What the host of a single server did, and what became of the matches. */
@@ -138,6 +140,8 @@ export const COUNTED = [
   'growth',
   'people',
   'saved-seats',
+  'routes',
+  'erasures',
 ] as const
 /** The number of machines that are not in the cluster at the start. They join and leave during the run. */
 const SPARE_MACHINES = 2
@@ -309,6 +313,7 @@ class Run {
     await passUntil(this.time, Math.max(this.time.now(), ...this.machines.map(({ journals }) => journals.mountsAtMs)))
     await this.#finishRelease()
     for (const client of this.clients) client.stop()
+    await this.faults.strikeLast()
     this.#isCalm = true
     this.play.stage.isResting = true
     await this.#awaitHealth()
@@ -316,7 +321,7 @@ class Run {
     await this.#tryAuthority()
     await this.#tryZones()
     await this.#tryLast()
-    this.play.finish()
+    await this.play.finish()
   }
 
   async #finishRelease(): Promise<void> {
@@ -529,8 +534,13 @@ function resultOfSingle(run: SingleRun): RunResult {
 function resultOf(run: Run | SingleRun) {
   const { settings, invariants, trace, time, network } = run
   const counts = countsOf(run.play)
-  const [saves, ranked, requests, operator, payouts, throws, bank, culprits, lostWelcomes, growth, people, savedSeats] =
-    COUNTED.map((name) => merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? []) as RunResult['saves'])
+  const ofFeatures: Pick<RunResult, (typeof COUNTED)[number]> = Object.fromEntries(
+    COUNTED.flatMap((name) => {
+      const figures = merge(run.play.byName.get(name)?.map(({ counts }) => counts?.()) ?? [])
+      return figures === undefined ? [] : [[name, figures]]
+    }),
+  )
+  const { saves } = ofFeatures
   const { joins, failovers: takeovers, moves, matchesLost: roomsLost, setBacks } = counts
   const databaseFaults = run.databaseFaults?.count ?? 0
   return {
@@ -547,18 +557,8 @@ function resultOf(run: Run | SingleRun) {
     packets: network.packets,
     ...counts,
     lastEvents: invariants.lastEvents,
+    ...ofFeatures,
     ...(saves && { saves: { ...saves, joins, takeovers, moves, roomsLost, setBacks, databaseFaults } }),
-    ...(ranked && { ranked }),
-    ...(requests && { requests }),
-    ...(operator && { operator }),
-    ...(payouts && { payouts }),
-    ...(throws && { throws }),
-    ...(bank && { bank }),
-    ...(culprits && { culprits }),
-    ...(growth && { growth }),
-    ...(people && { people }),
-    ...(savedSeats && { 'saved-seats': savedSeats }),
-    ...(lostWelcomes && { 'lost-welcomes': lostWelcomes }),
   }
 }
 

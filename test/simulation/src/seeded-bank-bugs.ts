@@ -4,7 +4,7 @@ import { OwnedEffects } from '../../../server/src/features/deliveries/owned-effe
 import { EffectCalls } from '../../../server/src/room/effects/effect-calls.ts'
 import { SideEffectQueue } from '../../../server/src/room/effects/side-effect-queue.ts'
 import { Commit } from '../../../server/src/room/match/commit.ts'
-import { replacing, type SeededBug } from './seeded-bug.ts'
+import { replacing, replacingGetter, type SeededBug } from './seeded-bug.ts'
 import { mistaken, type SimRules } from './sim-rules.ts'
 
 /** Runs this statement before each claim of the outbox's effects. */
@@ -25,7 +25,15 @@ const THROWING = { ...CALM, features: ['saves', 'bank', 'throws'], faults: ['reo
 
 export const BANK_MISTAKES: readonly SeededBug[] = [
   {
+    name: 'an effect starts once its tick is logged',
+    what: 'a lost match gives back the gold that the bank has got',
+    plant: replacingGetter(Commit.prototype, 'savedTick', (commit) => commit.loggedTick),
+    ...CALM,
+    breaks: 'effect of an unsaved tick',
+  },
+  {
     name: 'a room that reverts to its last save keeps its effects',
+    firstSeed: 2,
     what: 'each visitor of a room that throws in its first tick is paid again',
     plant: replacing(SideEffectQueue.prototype, 'dropAfter', () => () => {}),
     ...THROWING,
@@ -51,6 +59,7 @@ export const BANK_MISTAKES: readonly SeededBug[] = [
     name: 'a call does not wait for the running one with its key',
     what: 'the older write may land last',
     plant: replacing(EffectCalls.prototype, 'isBlocked', () => () => false),
+    rules: beforeClaims(`UPDATE ${OUTBOX} SET slot = id WHERE slot IS NOT NULL`),
     ...CALM,
     breaks: 'two calls with one key',
   },

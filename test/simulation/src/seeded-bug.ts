@@ -37,3 +37,20 @@ export function replacing<Owner, Name extends keyof Owner>(
     }
   }
 }
+
+/** Like `replacing`, for a getter of a prototype. */
+export function replacingGetter<Owner extends object, Name extends keyof Owner>(
+  prototype: Owner,
+  name: Name,
+  wrong: (owner: Owner) => Owner[Name],
+): () => () => void {
+  return () => {
+    const real = Object.getOwnPropertyDescriptor(prototype, name) ?? {}
+    Object.defineProperty(prototype, name, {
+      get() {
+        return wrong(this)
+      },
+    })
+    return () => void Object.defineProperty(prototype, name, real)
+  }
+}

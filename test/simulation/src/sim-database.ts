@@ -11,7 +11,8 @@ import { isWorldKey } from '../../../server/src/store/row-key.ts'
 import { isAbsent, recordOf, shardsIn } from '../../../server/src/store/shard-record.ts'
 import type { Answer, Given, Operation, Store } from '../../../server/src/store/store-api.ts'
 import { CHAIN_LETTERS, IN_PIECES, PIECE_LETTERS, piecesOf, rowOf } from '../../../server/src/store/world-pieces.ts'
-import { type CoinCensus, READ_ROWS, type SavedRow } from '../../restart/coin-census.ts'
+import { type CoinCensus, purseIn, READ_ROWS, type SavedRow } from '../../restart/coin-census.ts'
+import type { Purse } from '../../restart/coin-game.ts'
 import { OutboxClaims } from './outbox-claims.ts'
 import type { ServerHome } from './play/gameplay-api.ts'
 import type { SimEnvironment } from './sim-environment.ts'
@@ -52,6 +53,8 @@ export class SimDatabase {
   readonly #savedMs = new Map<string, number>()
   /** For each run: whether the shard that has last saved it has a disk of its own, and has been down since. */
   readonly #isDown = new Map<string, () => boolean>()
+  /** The last rows of erased characters. Their coins must not turn up anywhere else. */
+  readonly #erased: SavedRow[] = []
   readonly #sqlite: SqliteStore
   readonly #around: Around
   readonly #random: SeededRandom
@@ -83,6 +86,12 @@ export class SimDatabase {
       this.#sqlite.query(`SELECT id, name, data, state, error, CASE WHEN state = 'parked' THEN parked_because END AS parkedBecause
       FROM ${OUTBOX} WHERE state <> 'finished'`)
     return rows as unknown as OutboxEntry[]
+  }
+
+  /** Whether any save so far has had such a character. */
+  hasEverSaved(account: string, fits: (character: Purse) => boolean): boolean {
+    const isOwn = ({ key }: SavedRow) => key.endsWith(`:${account}`)
+    return this.versions.findLast(({ rows }) => rows.some(isOwn) && fits(purseIn(rows, account))) !== undefined
   }
 
   /** Does what `tickmesh effects retry` does. */
@@ -133,6 +142,7 @@ export class SimDatabase {
   restore({ atMs, rows }: Backup): void {
     const sqlite = this.#sqlite
     this.counts.restores++
+    this.#erased.length = 0
     this.restores.push({ atMs: this.#around.time.now(), rows })
     for (const run of this.#runs()) this.undone.add(run)
     for (const [run, savedMs] of this.#savedMs) if (savedMs >= atMs) this.undone.add(run)
@@ -196,6 +206,8 @@ export class SimDatabase {
       this.refused[answer.result === 'saved' ? 'delete' : 'add'](run)
       this.#savedMs.set(run, time.now())
     }
+    if (name === 'deleteAccount' && answer.ok && answer.result === 'deleted')
+      this.#erased.push(...this.rows.filter(({ key }) => key.endsWith(`:${(given as Given<'deleteAccount'>).account}`)))
     if (name === 'rate' && scores !== this.#scores()) this.results.push(given as Given<'rate'>)
     const left = mayDelete ? this.#runs() : []
     for (const run of runs.filter((run) => !left.includes(run))) {
@@ -231,7 +243,7 @@ export class SimDatabase {
     const before = this.rows
     if (rows.length === before.length && rows.every(({ data }, at) => data === before[at]?.data)) return
     this.versions.push({ atMs: time.now(), rows })
-    const { doubled, missing } = this.census.count(rows)
+    const { doubled, missing } = this.census.count([...rows, ...this.#erased])
     if (doubled.length > 0) invariants.accuse('coin doubled', doubled.join(', '))
     if (missing.length > 0) invariants.accuse('coin missing', missing.join(', '))
   }

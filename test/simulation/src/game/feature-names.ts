@@ -37,6 +37,8 @@ const SHARES = {
   views: 0.5,
   deliveries: 0.5,
   'waiting-room': 0.3,
+  routes: 0.6,
+  erasures: 0.6,
 } as const
 /** Of the seeds without `saves`. A room with characters saves no seats, so these two never meet. */
 const SAVED_SEATS_SHARE = 0.3
@@ -95,7 +97,7 @@ export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
   if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
   if (chosen.has('saves')) chosen.delete('saved-seats')
-  else for (const name of ['bank', 'growth', 'deliveries'] as const) chosen.delete(name)
+  else for (const name of ['bank', 'growth', 'deliveries', 'routes'] as const) chosen.delete(name)
   return ALL_FEATURES.filter((name) => chosen.has(name))
 }
 

@@ -41,6 +41,8 @@ export interface Feature {
   tryLast?(servers: TrialServers): Promise<void>
   /** Called once, at the end of the run. */
   finish?(): void
+  /** A scenario that destroys what `finish` checks. */
+  tryAfterChecks?(): Promise<void>
   /** Figures for the JSON, under the name of the feature. */
   counts?(): Record<string, number>
 }

@@ -14,6 +14,7 @@ import { culprits } from './features/culprits.ts'
 import { deaths } from './features/deaths.ts'
 import { deliveries } from './features/deliveries.ts'
 import { effects } from './features/effects.ts'
+import { erasures } from './features/erasures.ts'
 import { fuses } from './features/fuses.ts'
 import { gates } from './features/gates.ts'
 import { growth } from './features/growth.ts'
@@ -32,6 +33,7 @@ import { people } from './features/people.ts'
 import { lasting } from './features/persistent-rooms.ts'
 import { ranked } from './features/ranked.ts'
 import { requests } from './features/requests.ts'
+import { routes } from './features/routes.ts'
 import { savedSeats } from './features/saved-seats.ts'
 import { saves } from './features/saves.ts'
 import { secrets } from './features/secrets.ts'
@@ -90,6 +92,8 @@ export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]
   views: [views],
   deliveries: [deliveries],
   'waiting-room': [waitingRoom],
+  routes: [routes],
+  erasures: [erasures],
   'saved-seats': [savedSeats],
 }
 

@@ -1,4 +1,4 @@
-/** The only events after which a match may break a promise. Nothing excuses a second id for a payout, or a doubled coin. */
+/** The only events after which a match may break a promise. Nothing excuses a second id for a payout, a doubled coin or lost gold. */
 
 /**
  * - `ticks`: the match resumes from before a confirmed tick. It may then play differently, so a mid-match effect may get a
@@ -6,19 +6,18 @@
  * - `match`: a match with a journal does not resume.
  * - `saves`: an answered action is not in the database.
  * - `payouts`: a payout never reaches the backend.
- * - `gold`: of a lost tick's save and its effect, only one happens. gold-audit.ts checks that the event has cost that very tick.
  */
-type Loss = 'ticks' | 'match' | 'saves' | 'payouts' | 'gold'
+type Loss = 'ticks' | 'match' | 'saves' | 'payouts'
 
 const EXCUSES = {
   /** Journals are not synced, so the disk may have any earlier state of each file. */
-  'power cut': ['ticks', 'match', 'saves', 'payouts', 'gold'],
+  'power cut': ['ticks', 'match', 'saves', 'payouts'],
   /** Nothing on an older disk shows that a newer one has existed. */
-  'restored volume': ['ticks', 'payouts', 'gold'],
+  'restored volume': ['ticks', 'payouts'],
   /** The match's only other copy is its last handover. */
-  'lost volume': ['ticks', 'payouts', 'gold'],
+  'lost volume': ['ticks', 'payouts'],
   /** Shards without `keepMatches`: the room ran without a standby, or all its standbys died with it. */
-  'no current copy': ['ticks', 'payouts', 'gold'],
+  'no current copy': ['ticks', 'payouts'],
   /** Before a room's first tick, a throw closes the room, which goes back to its last save. */
   'throw without a retry': ['saves'],
   /** Two crashes in a row in the room's own code end its match. */

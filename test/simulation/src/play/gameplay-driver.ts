@@ -116,7 +116,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     const isExcused = ({ key }: Match) => line.message.includes(key) && matches.excuses.for(key, 'payouts')
     if (line.event === 'effects-given-up') return matches.all.some(isExcused)
     if (line.event === 'match-not-saved')
-      return matches.excuses.for(failures.finishedUnread.at(-1) ?? '', 'gold') !== undefined
+      return matches.excuses.for(failures.finishedUnread.at(-1) ?? '', 'ticks') !== undefined
     // The external service and the database fail on purpose.
     if (line.event === 'outbox-stalled') return this.stage.database?.line.isRecentlyTroubled === true
     const events = ['effect-failed', 'database-away', ...features.flatMap(({ expectedErrors = [] }) => expectedErrors)]
@@ -191,12 +191,14 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
   }
 
   /** Simulates all matches once more from what was recorded, and compares the results. Call it once, at the end. */
-  finish(): void {
+  async finish(): Promise<void> {
     for (const match of this.stage.matches.all) {
       const { ticks, mismatches } = match.records.replay(match.committedTick)
       this.replayed.ticks += ticks
       this.replayed.mismatches += mismatches
     }
     for (const feature of this.stage.features) feature.finish?.()
+    for (const feature of this.stage.features)
+      if (this.options.invariants.violations.length === 0) await feature.tryAfterChecks?.()
   }
 }

@@ -26,6 +26,13 @@ export class GoldAudit {
     this.#resumes.push({ match, tick, atMs: this.#stage.time.now() })
   }
 
+  /** Call this when the effect of a transfer begins. */
+  effectRuns(id: string, serial: number): void {
+    const { account = '', kind } = this.#ledger.transfers[serial] ?? {}
+    if (!this.#database.hasEverSaved(account, (own) => (own as Wallet).transfers?.includes(serial) === true))
+      this.#stage.accuse('effect of an unsaved tick', `${id}, of ${kind} ${serial} of ${account}`)
+  }
+
   /** Lists each problem with the rule that it violates. Saves and effects that are under way look like problems, too. */
   problems(): (readonly [rule: string, what: string])[] {
     const [ledger, holdings] = [this.#ledger, this.#holdings]
@@ -55,19 +62,17 @@ export class GoldAudit {
     }
   }
 
-  /** Only the loss of the transfer's own save or effect is an excuse. Nothing excuses a transfer that counts twice. */
+  /** A restored backup undoes saves and drops orders, but the bank keeps its books. Nothing else is an excuse. */
   #isExcused({ transfer, kind }: Pick<Finding, 'transfer' | 'kind'>): boolean {
     if (kind === 'repeated') return false
-    const { restores, undone, deleted, versions } = this.#database
-    const { atMs, run } = transfer
-    // A restored backup undoes saves and drops orders, but the bank keeps its books. A room of before then cannot save.
-    const laterRestores = restores.filter((restore) => restore.atMs >= atMs)
-    if (laterRestores.some(({ rows }) => this.#isIn(rows, transfer) === (kind === 'undelivered'))) return true
-    // The database takes an order or a deposit together with its gold, and before its first call.
-    if (transfer.kind === 'order' || transfer.kind === 'deposit') return false
-    if (kind === 'unsaved' && versions.some(({ rows }) => this.#isIn(rows, transfer))) return false
-    // An evicted save session cannot save ticks whose effects have run, and its room drops those that have not.
-    return deleted.has(run) || undone.has(run) || this.#hasLostTick(transfer)
+    const laterRestores = this.#database.restores.filter(({ atMs }) => atMs >= transfer.atMs)
+    return laterRestores.some(({ rows }) => this.#isIn(rows, transfer) === (kind === 'undelivered'))
+  }
+
+  /** A travel waits only until its tick is logged. So a match that loses that tick or its save lets a player travel free. */
+  #mayLackSave(toll: Transfer): boolean {
+    const { deleted, undone } = this.#database
+    return deleted.has(toll.run) || undone.has(toll.run) || this.#hasLostTick(toll)
   }
 
   #isIn(rows: readonly SavedRow[], { account, serial }: Transfer): boolean {
@@ -79,7 +84,7 @@ export class GoldAudit {
     const { matches, machines } = this.#stage
     if (matches.hasLostAllCopies(match, (room) => ownerOf(machines, room) !== undefined)) return true
     const resumes = this.#resumes.filter((resume) => resume.match === match && resume.atMs >= atMs)
-    return matches.excuses.timesOf(match, 'gold').some((lostMs) => {
+    return matches.excuses.timesOf(match, 'ticks').some((lostMs) => {
       const next = resumes.find((resume) => resume.atMs >= lostMs)
       return lostMs >= atMs && (next === undefined || next.tick < tick || this.#database.refused.has(run))
     })
@@ -95,7 +100,7 @@ export class GoldAudit {
       const isExcused = (kind: Finding['kind']) => all.some((transfer) => this.#isExcused({ transfer, kind }))
       if (paid > 0 && seated.has(player) && !isExcused('undelivered'))
         return `${player} has paid a toll, and is still in ${from}`
-      if (paid === 0 && isExcused('unsaved')) return []
+      if (paid === 0 && (isExcused('unsaved') || all.some((toll) => this.#mayLackSave(toll)))) return []
       return this.travelled.has(player) && paid !== 1 ? `${player} has left ${from}, and paid ${paid} tolls` : []
     })
   }

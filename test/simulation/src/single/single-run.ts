@@ -171,7 +171,7 @@ export class SingleRun {
       recover: () => this.#awaitHealth(),
     })
     this.kept.finish()
-    play.finish()
+    await play.finish()
   }
 
   async #awaitHealth(): Promise<number | undefined> {

@@ -4,11 +4,12 @@
  * that hurts most. This must hold:
  *
  * - The gold in bags, bank and outbox is constant.
+ * - No effect runs before the database has its tick. So none runs for a tick that is undone.
  * - Each order gets its sword or its refund exactly once.
  * - A process never runs two calls of an effect with the same key at once.
  * - No player travels without the tick that took its toll, and none stays after that tick.
  *
- * play/gold-audit.ts has the excuses, and bank-trials.ts checks more.
+ * Only a restored backup excuses a wrong sum. bank-trials.ts checks more.
  */
 import type { Player, Room } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
@@ -173,12 +174,14 @@ function bankRules(stage: FeatureContext, bank: Bank, { machine, options: { time
     },
     effects: {
       transfer(effect) {
+        bank.audit.effectRuns(effect.id, Number(effect.data))
         failures.onPayout(machine.index)
         const crash = bank.poison?.(Number(effect.data), machine)
         if (crash !== undefined) failures.poisoned.add(effect.id)
         return crash ?? backend.carryOut(effect, timer)
       },
       async order(effect) {
+        bank.audit.effectRuns(effect.id, Number(effect.data))
         await backend.carryOut(effect, timer)
         if (isRefused(Number(effect.data))) throw new NetError('REQUEST_REFUSED', 'sold out.')
       },

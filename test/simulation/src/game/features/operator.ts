@@ -4,23 +4,26 @@
  *
  * - All that `saves.ts` promises, above all that each coin is in exactly one row.
  * - No character has a gift twice, and each confirmed gift is there at the end, unless a backup was restored.
+ * - `onCharacterEdit` counts once for an edit, and only with it.
+ * - After the faults, an edit reaches an online player within a second, and the player plays on.
  */
 import { NetError } from '@tickmesh/shared'
-import { characterEdits } from '../../../../../server/src/database/character-edits.ts'
-import type { SavingGame } from '../../../../../server/src/features/characters/saved-fields.ts'
 import type { CharacterChange } from '../../../../../server/src/features/deliveries/admin-character-edits.ts'
-import { Database } from '../../../../../server/src/store/database.ts'
 import { purseIn } from '../../../../restart/coin-census.ts'
 import type { Purse } from '../../../../restart/coin-game.ts'
-import { MachineTimer } from '../../play/machine-timer.ts'
+import { comesTrue } from '../../pass-time.ts'
+import { accountsOn } from '../../play/accounts.ts'
 import type { MakeFeature } from '../feature.ts'
-import { characterOf, SAVED_FIELDS } from './inventory.ts'
+import { characterOf } from './inventory.ts'
 
-type Gifted = Purse & { readonly gifts?: readonly string[] }
+type Gifted = Purse & { readonly gifts?: readonly string[]; readonly noticed?: readonly string[] }
 
 const EDIT_MS = 2_000
 const THINK_MS = 1_500
 const AGAIN_MS = 3_000
+/** The manual promises a second. */
+const ARRIVE_MS = 1_200
+const LAST_EDIT = 'last-edit'
 
 export const operator: MakeFeature = (stage) => {
   const { database, time, machines } = stage
@@ -37,17 +40,7 @@ export const operator: MakeFeature = (stage) => {
     else stage.accuse('edit threw', String(error))
   }
 
-  /** A request dies with the process of its shard. */
-  function anyShard() {
-    const machine = machines[random.int(0, machines.length - 1)]
-    if (machine?.process === undefined || database === undefined) return undefined
-    const { host } = machine.process.played
-    const rules = { character: characterOf(machine.build), savedFields: SAVED_FIELDS }
-    const timer = new MachineTimer(machine, time)
-    const games = () => [{ game: host.game, rules } as SavingGame]
-    const requests = new Database(database.link(machine), timer, () => {})
-    return characterEdits({ database: requests, timer, games, record: { add: async () => {} } }, 'operator')
-  }
+  const anyShard = () => accountsOn(stage, machines[random.int(0, machines.length - 1)])
 
   function send(account: string, change: CharacterChange, id: string): void {
     anyShard()
@@ -76,7 +69,35 @@ export const operator: MakeFeature = (stage) => {
   later(EDIT_MS, () => look(database.census.accounts))
 
   return {
+    rules: ({ machine }) => ({
+      onCharacterEdit(_room, player, { id, differences }) {
+        if (!differences.some(({ path }) => path[0] === 'gifts')) return
+        characterOf(machine.build).change(player, (own) => {
+          Object.assign(own, { noticed: [...((own as Gifted).noticed ?? []), id] })
+        })
+      },
+    }),
+    async tryLast() {
+      const [page] = stage.pages()
+      const accounts = accountsOn(
+        stage,
+        machines.findLast(({ process }) => process !== undefined),
+      )
+      if (page === undefined || accounts === undefined) return
+      const { account, room } = page
+      const saved = () => purseIn(database.rows, account) as Gifted
+      const gift = saved().gifts === undefined ? { path: 'gifts', to: [LAST_EDIT] } : { path: 'gifts', add: LAST_EDIT }
+      accounts.change(account, [gift], { id: LAST_EDIT }).catch(refused)
+      if (!(await comesTrue(time, ARRIVE_MS, () => saved().noticed?.includes(LAST_EDIT) === true)))
+        stage.accuse('edit does not reach its player', `${account} in ${room.id}`)
+      if (!room.open) page.accuse('edit cost a seat', `${room.connection.reason?.code}`)
+    },
     finish() {
+      for (const account of database.census.accounts) {
+        const { gifts = [], noticed = [] } = purseIn(database.rows, account) as Gifted
+        if (new Set(noticed).size < noticed.length || noticed.some((id) => !gifts.includes(id)))
+          stage.accuse('hook ran without its edit', `${account} has ${gifts}, and has noticed ${noticed}`)
+      }
       if (database.counts.restores > 0) return
       const giftsOf = (account: string) => (purseIn(database.rows, account) as Gifted).gifts ?? []
       for (const account of database.census.accounts)
