@@ -19,12 +19,12 @@ import { PlainState } from '../drafts/plain-state.ts'
 import type { ResumeContext, RoomState, StateNote, StateOwner, Version } from '../state/replicated-state-api.ts'
 import type { AttributeVersion } from './attribute-limits.ts'
 import { checkedState } from './state-limits.ts'
-import { formOf, migratedState, type StateForm } from './state-migration.ts'
+import { migratedState, type StateSchema, schemaOf } from './state-migration.ts'
 import type { Transaction } from './transaction.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
-export interface StoredState extends StateForm {
+export interface StoredState extends StateSchema {
   /** Counts the noted versions. A patch applies only to the version before its own, so a repeated one does no harm. */
   readonly number: number
   readonly value: Values
@@ -75,7 +75,7 @@ export function rolledBack(row: StoredState, earlier: Values | undefined, { rule
 export function stateRefusalBetween(from: StateDefinition, next: Version, back?: UntypedDowngrade): string | undefined {
   const value = from.initial() as Values
   try {
-    const row = rolledBack({ ...formOf(from, value), number: 0, value }, back && earlierStateOf(value, back), next)
+    const row = rolledBack({ ...schemaOf(from, value), number: 0, value }, back && earlierStateOf(value, back), next)
     return PRIVATE_STATE.refusal?.([row], next)
   } catch (error) {
     if (error instanceof UpgradeRefusal) return error.message
@@ -103,7 +103,7 @@ export class PrivateState implements StateOwner {
   /** Runs before each write of the rules. */
   beforeWrite: (() => void) | undefined = undefined
   readonly #drafts: PlainState<AttributeVersion>
-  readonly #form: StateForm
+  readonly #schema: StateSchema
   /** The newest version that has a number. */
   #numbered: Values
   #number = 0
@@ -123,7 +123,7 @@ export class PrivateState implements StateOwner {
       },
       next: checkedState,
     })
-    this.#form = formOf(definition, initial as object)
+    this.#schema = schemaOf(definition, initial as object)
     this.#numbered = this.now
   }
 
@@ -178,6 +178,6 @@ export class PrivateState implements StateOwner {
   }
 
   #wholeNote(): StateNote {
-    return wholeStateNote({ ...this.#form, number: this.#number, value: this.now })
+    return wholeStateNote({ ...this.#schema, number: this.#number, value: this.now })
   }
 }

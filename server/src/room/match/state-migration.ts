@@ -16,20 +16,20 @@ import { checkedState } from './state-limits.ts'
 type Values = Readonly<Record<string, unknown>>
 
 /** The definition under which a state was written. */
-export interface StateForm {
+export interface StateSchema {
   /** How many `migrations` it had. */
   readonly migrations: number
   /** The properties of its `initial()`. */
   readonly kinds: Readonly<Record<string, AttributeKind>>
 }
 
-export function formOf({ migrations = [] }: StateDefinition, initial: object): StateForm {
+export function schemaOf({ migrations = [] }: StateDefinition, initial: object): StateSchema {
   const kinds = Object.entries(initial).map(([name, value]) => [name, attributeKindOf(value)] as const)
   return { migrations: migrations.length, kinds: Object.fromEntries(kinds) }
 }
 
 /** Throws UpgradeRefusal. */
-export function migratedState(stored: Values, from: StateForm, definition: StateDefinition): AttributeVersion {
+export function migratedState(stored: Values, from: StateSchema, definition: StateDefinition): AttributeVersion {
   const { migrations = [] } = definition
   if (from.migrations > migrations.length)
     throw new UpgradeRefusal(
