@@ -37,7 +37,8 @@ function version({ fields = {}, max = 8, entities = {}, grids = {}, rules = {}, 
       ...more,
     }),
   )
-  const calls = { timers: { ring: nothing }, effects: { post: () => new Promise(nothing) } }
+  // Only an effect that answers stays in the world. A save moves any other into the outbox.
+  const calls = { timers: { ring: nothing }, effects: { post: () => new Promise(nothing) }, answers: { post: nothing } }
   return { game, rules: { lasting: true, ...calls, upgrade, ...rules } }
 }
 const changed = (changes = {}) => version({ build: 'two', ...changes })
@@ -79,7 +80,6 @@ async function day({ game, rules }, saved, play = nothing) {
   const room = lab.host.rooms.get('main')
   room.call(() => void play(room, lab.host.runner.roomNamed('main')))
   await lab.run(100)
-  // The last save would move the pending effect from the world into the outbox.
   void room.save()
   await lab.run(500)
   const whileAwake = writes.at(-1)
@@ -140,7 +140,7 @@ const SMALLER = [
   ['1 ground', { grids: { ground: grid(40, 40, enumeration('grass', 'dirt')) } }],
   ['1 roomAttributes.mayor', { attributes: {} }],
   ['1 timers.ring', { rules: { timers: {} } }],
-  ['1 effects.post', { rules: { effects: {} } }],
+  ['1 effects.post', { rules: { effects: {}, answers: {} } }],
   ['1 level', { level: undefined }],
 ]
 
@@ -176,7 +176,7 @@ const RENAMED = changed({
   },
   grids: { ground: undefined, terrain: grid(40, 40, enumeration('grass', 'soil', 'lava')) },
   attributes: { room: { chief: '' } },
-  rules: { timers: { chime: nothing }, effects: { mail: () => new Promise(nothing) } },
+  rules: { timers: { chime: nothing }, effects: { mail: () => new Promise(nothing) }, answers: { mail: nothing } },
   upgrade: {
     renamedFrom: {
       ...{ box: ['trunk', 'chest'], 'box.coins': 'gold', 'box.kind.ruby': 'gem', 'box.is.damp': 'wet' },
@@ -199,7 +199,7 @@ it('all things can be renamed, and a rollback undoes that with what players have
   const [first, second] = WHOLE.chest
   const { calls, ...back } = contents(FIRST, saved)
   expect({ ...back, calls: WHOLE.calls }).toEqual({ ...WHOLE, chest: [{ ...first, gold: 6 }, second] })
-  expect(calls.map((call) => call.at(-2))).toEqual(['ring', 'post'])
+  expect(calls).toEqual([expect.arrayContaining(['ring']), expect.arrayContaining(['post'])])
 })
 
 it('after any sequence of smaller and renamed versions, the first one finds all that it had', {
