@@ -122,7 +122,9 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
 
   it('after the migration, a server of 0.9.0 that still runs can store no delivery', async () => {
     const { owner, sql } = await newDatabase(readStored('0.9.0', 'quarry.sql.gz'))
-    const [{ proname }] = (await sql(`SELECT proname FROM pg_proc WHERE proname LIKE 'tickmesh_adddelivery_%'`)) as [{ proname: string }]
+    const [{ proname }] = (await sql(`SELECT proname FROM pg_proc WHERE proname LIKE 'tickmesh_adddelivery_%'`)) as [
+      { proname: string },
+    ]
     const add = (id: string) => sql(`CALL ${proname}('', '${id}', 'r${id}', 'k', 'ann', 'gold', '1', '{}', '', '{}')`)
     await add('before')
     await connect(owner)

@@ -2,7 +2,6 @@
  * The part of `server.accounts` that changes characters. A change is a delivery, so an online player plays on. Going back
  * replaces the whole character, so its player leaves first. docs/decisions/036-a-room-saves-as-a-whole.md gives the reasons.
  */
-import { randomUUID } from 'node:crypto'
 import { NetError } from '@tickmesh/shared'
 import { checkOptions, describeField, type NamedField } from '@tickmesh/shared/internal'
 import { characterKey, FIT_REMEDY, nameOf } from '../features/characters/character-data.ts'
@@ -153,7 +152,7 @@ async function find({ database, games }: Parts, account: string, name: string | 
 /** Finds the character, and checks the request against its last save. `preview` is undefined if the id is used. */
 async function begin(parts: Operator, action: string, account: string, options: EditOptions, make: MakeEdit) {
   const { database, record, by } = parts
-  const { character, id = randomUUID() } = options
+  const { character, id = crypto.randomUUID() } = options
   checked(id, 'id')
   const { kind, key, read } = await find(parts, account, character)
   const row = { id: idOfEdit(key, id), owner: key }

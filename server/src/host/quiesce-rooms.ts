@@ -78,7 +78,7 @@ async function finishHooks(room: ServerRoom, until: Until): Promise<void> {
   await until(room, () => calls.running === 0, HOOKS_MS)
   // What `room.call` has changed gets into the journal only with the next tick.
   const { tick } = room.match
-  await until(room, () => !calls.awaitsTick || room.match.tick > tick, SAVED_MS)
+  await until(room, () => !calls.hasUnloggedCall || room.match.tick > tick, SAVED_MS)
 }
 
 /** Returns false if the time is over first. */

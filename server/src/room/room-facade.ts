@@ -39,7 +39,7 @@ import type { AttributeBroadcast } from './players/attribute-broadcast.ts'
 import { dismissAtCommit } from './players/dismiss-at-commit.ts'
 import type { ServerPlayer } from './players/player.ts'
 import { PlayerFacade } from './players/player-facade.ts'
-import { mustNotWait, roomIsGone } from './rules/call-errors.ts'
+import { mustNotWaitError, roomIsGoneError } from './rules/call-errors.ts'
 import { checkOwnEntity, typeOfLive } from './rules/check-entity-argument.ts'
 import type { CommandDispatcher } from './rules/command-dispatcher.ts'
 import type { EffectAnswers } from './rules/effect-answers.ts'
@@ -70,7 +70,7 @@ function refuseNewState(): never {
 function synchronous<Result>(result: Result): Result {
   if (!isThenable(result)) return result
   ignoreRejection(result)
-  throw mustNotWait('the function of room.call', 'Wait first, and then call room.call.')
+  throw mustNotWaitError('the function of room.call', 'Wait first, and then call room.call.')
 }
 
 export interface RulesParts {
@@ -130,7 +130,7 @@ export class RoomFacade {
   /** The parts, for a write. The room may be idle, as in `onDrain`. */
   get #awake(): RulesParts {
     this.#parts.handle.wake()
-    this.#parts.match.transaction.enter()
+    this.#parts.match.transaction.beforeWrite()
     return this.#parts
   }
 
@@ -154,14 +154,14 @@ export class RoomFacade {
   call<Result>(run: () => Result): Result {
     const { match, hooks, handle, time } = this.#parts
     if (match.transaction.depth > 0) return synchronous(run())
-    if (match.isOver || time.state === 'stopped') throw roomIsGone(match.isOver)
+    if (match.isOver || time.state === 'stopped') throw roomIsGoneError(match.isOver)
     handle.wake()
     const result = hooks.transact(undefined, () => synchronous(run()))
-    hooks.calls.awaitsTick ||= !match.inTick
+    hooks.calls.hasUnloggedCall ||= !match.inTick
     return result as Result
   }
 
-  beforeHook(write: () => void): void {
+  writeBeforeRule(write: () => void): void {
     const { transaction } = this.#parts.match
     const { hasWritten } = transaction
     write()
@@ -340,9 +340,9 @@ export class RoomFacade {
         'Give the rules a `character`, or make it `lasting`.',
       )
     const { match, hooks } = this.#parts
-    const { running } = hooks
+    const { callOptions } = hooks
     const saved = this.#afterCommit(() => saves.run.whenSaved())
-    match.transaction.onCommit(() => running?.onSave?.(saved))
+    match.transaction.onCommit(() => callOptions?.onSave?.(saved))
     return saved
   }
 
@@ -376,7 +376,7 @@ export class RoomFacade {
   }
 
   random(): number {
-    // No undo takes a draw back, so it is no write.
+    // Random numbers are not rolled back, so an `async` rule may draw them.
     this.#parts.handle.wake()
     return this.#parts.match.random.next()
   }

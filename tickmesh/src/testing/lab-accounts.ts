@@ -1,5 +1,5 @@
 /** The parts of `server.accounts` that a match in virtual time has. */
-import type { characterEdits } from '@tickmesh/server/database'
+import { characterEdits } from '@tickmesh/server/memory-edits'
 import type { Saves } from '@tickmesh/server/memory-saves'
 import type { Shape } from '@tickmesh/shared'
 import type { Lab } from './lab.ts'
@@ -15,10 +15,9 @@ export function accountPartsOf<S extends Shape>({ saves }: Lab<S>): AccountParts
 }
 
 /** An edit settles only while the lab runs. */
-export async function characterEditsOf<S extends Shape>(lab: Lab<S>): Promise<ReturnType<typeof characterEdits>> {
+export function characterEditsOf<S extends Shape>(lab: Lab<S>): ReturnType<typeof characterEdits> {
   const { games, ...parts } = accountPartsOf(lab)
   const { scheduler } = lab
-  const database = await import('@tickmesh/server/database')
   const timer = { nowMs: () => scheduler.now(), wakeAt: (ms: number, run: () => void) => scheduler.at(ms, run) }
-  return database.characterEdits({ ...parts, timer, games: () => games, record: { async add() {} } }, 'test')
+  return characterEdits({ ...parts, timer, games: () => games, record: { async add() {} } }, 'test')
 }

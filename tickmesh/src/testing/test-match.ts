@@ -1,8 +1,8 @@
 /** `testMatch`: a server and its players in one process, in virtual time, for an author's tests. */
 
 import type { Room, Rules, ServeOptions } from '@tickmesh/server'
-import type { CharacterChange, EditOptions, EditResult } from '@tickmesh/server/database'
 import { roomsOf } from '@tickmesh/server/host'
+import type { CharacterChange, EditOptions, EditResult } from '@tickmesh/server/memory-edits'
 import { type DeliverOptions, type DeliverResult, deliver, MemoryStore } from '@tickmesh/server/memory-saves'
 import { type EntityName, type Game, type InputSample, type Seat, SeededRandom, type Shape } from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
@@ -241,7 +241,7 @@ export class TestMatch<S extends Shape> implements Play {
    *     await match.change('ann', [{ path: 'gold', add: 100 }])
    */
   async change(account: string, changes: readonly CharacterChange[], options?: EditOptions): Promise<EditResult> {
-    const edits = await characterEditsOf(this.#lab)
+    const edits = characterEditsOf(this.#lab)
     const result = edits.change(account, changes, options)
     await this.#runUntilSettled(result)
     return result

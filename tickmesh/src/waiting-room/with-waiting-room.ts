@@ -68,7 +68,9 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
   return {
     ...rules,
     onJoin(room, player) {
-      room.beforeHook(() => void (player.attributes.name = uniqueName(room, player)))
+      room.writeBeforeRule(() => {
+        player.attributes.name = uniqueName(room, player)
+      })
       return after(rules.onJoin?.(room, player), () => {
         fillHost(room, player)
         // A bot sends no `ready`, but it can be the player that `minPlayers` waits for.
@@ -76,7 +78,7 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
       })
     },
     onLeave(room, player, reason) {
-      if (player.attributes.isHost) room.beforeHook(() => passHostOn(room))
+      if (player.attributes.isHost) room.writeBeforeRule(() => passHostOn(room))
       return after(
         rules.onLeave?.(room, player, reason),
         () => startIfReady(room),
@@ -84,11 +86,11 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
       )
     },
     onDisconnect(room, player, reason) {
-      if (player.attributes.isHost) room.beforeHook(() => awaitHost(room))
+      if (player.attributes.isHost) room.writeBeforeRule(() => awaitHost(room))
       return rules.onDisconnect?.(room, player, reason)
     },
     onReconnect(room, player) {
-      room.beforeHook(() => {
+      room.writeBeforeRule(() => {
         if (player.attributes.isHost) room.unschedule(HOST_TIMER)
         fillHost(room, player)
       })
@@ -96,7 +98,7 @@ function wrap(rules: Rules<WaitingShape>, options: WaitingRoomOptions<WaitingSha
     },
     onRestore(room) {
       if (playersOf(room).some(({ attributes, connected }) => attributes.isHost && !connected))
-        room.beforeHook(() => awaitHost(room))
+        room.writeBeforeRule(() => awaitHost(room))
       return rules.onRestore?.(room)
     },
     timers: { ...rules.timers, [HOST_TIMER]: passHostOn },

@@ -236,7 +236,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (slots.some(({ isLeft }) => isLeft) || state === 'ending' || state === 'over') throw new LateCallError('change')
     // Two copies of one character would let a player trade with itself, and keep both sides.
     if (new Set(slots).size < slots.length) wrong('change got the same player twice.', 'Check that the players differ.')
-    this.#parts.match.transaction.enter()
+    this.#parts.match.transaction.beforeWrite()
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
     const edits = slots.map(
       (slot): Edit => ({ slot, before: slot.value, tree: new DraftTree('the character', slot.value) }),

@@ -4,7 +4,7 @@ import { parseJson } from '@tickmesh/shared/internal'
 /** The ids of the effects that its handler queues replace the last two parts. */
 export const idOfDelivery = (senderId: string) => `delivery:${senderId}/0/0`
 
-/** An operator's ids count for each character by itself. */
+/** An edit's id is unique per character. */
 export const idOfEdit = (owner: string, senderId: string) => `edit:${JSON.stringify([owner, senderId])}`
 
 /** The `id` that `deliver` or `change` got. */

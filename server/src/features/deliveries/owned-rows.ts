@@ -10,7 +10,7 @@ export class OwnedRows<Row extends { readonly id: string; readonly owner: string
   readonly #byOwner = new Map<string, Map<string, Row>>()
   /** The ids of the rows whose newest state the standbys lack. */
   readonly #unnoted = new Set<string>()
-  /** The notes after the newest tick. Like those of the characters, they must lack later changes. */
+  /** The rows as of the last tick, for a new standby. Its keyframe has the characters of that moment, too. */
   readonly #noted = new Map<string, StateNote>()
 
   constructor(table: Table<Row>) {

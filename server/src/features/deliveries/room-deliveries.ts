@@ -8,7 +8,7 @@ import { packDelivery } from '../../room/effects/packed-answer.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import { BackOff } from '../../room/rules/back-off.ts'
-import { mustNotWait } from '../../room/rules/call-errors.ts'
+import { mustNotWaitError } from '../../room/rules/call-errors.ts'
 import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
 import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { SettledDelivery } from '../../store/delivery-api.ts'
@@ -94,7 +94,8 @@ export class RoomDeliveries implements RoomFeature {
         applied = appliedEdit(id, told.differences)
         return hooks.rules.onCharacterEdit?.(hooks.room, player.forRules, Object(copyPlain(told)))
       })
-      if (result instanceof Promise) throw mustNotWait('rules.onCharacterEdit', 'Call your backend with room.effect.')
+      if (result instanceof Promise)
+        throw mustNotWaitError('rules.onCharacterEdit', 'Call your backend with room.effect.')
       return applied
     } catch (error) {
       if (applied !== undefined) {

@@ -61,7 +61,7 @@ export class KillCams implements RoomFeature, StateOwner {
     const watcher = this.#players.find(({ forRules }) => forRules === player)
     const watched = this.#players.find(({ forRules, seated }) => forRules === other && seated)
     if (watcher === undefined) return
-    transaction.enter()
+    transaction.beforeWrite()
     this.#held.push({ player, seat: watched?.seat })
     transaction.onUndo(() => this.#held.pop())
     transaction.onCommit(() => {

@@ -423,7 +423,7 @@ export interface Room<S extends Shape = Shape> {
    */
   call<Result>(run: () => Result): Result
   /** @internal For `withWaitingRoom`: its writes before a hook do not keep that hook from being `async`. */
-  beforeHook(write: () => void): void
+  writeBeforeRule(write: () => void): void
   /** @internal The compiler's error for a call shows what to write instead. */
   readonly after?: { readonly 'Use room.schedule(name, ms, data), with a function in rules.timers': never }
   /** @internal */
@@ -579,7 +579,7 @@ type CommandRules<S extends Shape> = {
  *       return () => room.spawn('ship', { owner: player.seat, skin: profile.skin })
  *     }
  *
- * Players wait for `onCreate`, `onRestore` and `onJoin`, up to 10 s. `interest` and `answers` cannot be `async`.
+ * Players wait for `onCreate`, `onRestore` and `onJoin`, up to 10 s. `interest`, `answers` and `onCharacterEdit` cannot be `async`.
  *
  * A call that throws has changed nothing. The log has the error, and the match continues:
  * - `onJoin`: the player is refused. `messages`: a request fails, and the sender stays.

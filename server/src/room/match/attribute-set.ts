@@ -30,7 +30,7 @@ export class AttributeSet {
       transaction,
       enter: () => {
         this.beforeWrite?.()
-        transaction.enter()
+        transaction.beforeWrite()
       },
       next(data, before) {
         const version = checkedAttributes(owner, data, before)

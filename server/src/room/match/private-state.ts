@@ -119,7 +119,7 @@ export class PrivateState implements StateOwner {
       showsOnlyResults: true,
       enter: () => {
         this.beforeWrite?.()
-        transaction.enter()
+        transaction.beforeWrite()
       },
       next: checkedState,
     })

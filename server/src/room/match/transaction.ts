@@ -20,7 +20,7 @@ interface Listeners {
 export class Transaction {
   readonly listeners: Listeners = {}
   readonly world: WorldUndoLog
-  /** Each write sets this. A call clears it, to learn whether it has written. */
+  /** Each write sets this. A call clears it, to learn whether it has written. It is true outside the rules, so steps report no first write. */
   hasWritten = true
   /** Numbers the transactions, so that a part can record in which one it has changed. */
   serial = 0
@@ -56,16 +56,16 @@ export class Transaction {
   }
 
   /** Call this before a write that only the rules make. Throws outside a call. */
-  enter(): void {
+  beforeWrite(): void {
     if (this.#depth === 0) throw outsideCall()
     if (!this.hasWritten) this.listeners.onFirstWrite?.()
     this.hasWritten = true
   }
 
-  /** Like `enter`, for a write to the world. Returns false if it is the server's own, and so needs no undo. */
-  enterWorld(): boolean {
+  /** Like `beforeWrite`, for a write to the world. Returns false if it is the server's own, and so needs no undo. */
+  beforeWorldWrite(): boolean {
     if (this.#isEnding || (this.#depth === 0 && (this.#isServerWriting || this.#isTicking()))) return false
-    this.enter()
+    this.beforeWrite()
     return true
   }
 

@@ -25,7 +25,7 @@ const WHOLE_WORLD = -2
 const spareCopies = new WeakMap<CompiledGame, { readonly copies: Int32Array[]; used: number }>()
 
 interface Owner {
-  enterWorld(): boolean
+  beforeWorldWrite(): boolean
 }
 
 export class WorldUndoLog implements WorldUndo {
@@ -63,16 +63,16 @@ export class WorldUndoLog implements WorldUndo {
 
   writing(view: RowView): void {
     const type = view._type
-    if (type === undefined || !this.#transaction.enterWorld() || view.ints !== this.#world.ints) return
+    if (type === undefined || !this.#transaction.beforeWorldWrite() || view.ints !== this.#world.ints) return
     this.#saveRow(type as CompiledEntity, view.row)
   }
 
   writingRow(table: number, row: number): void {
-    if (this.#transaction.enterWorld()) this.#saveRow(this.#world.table(table).type, row)
+    if (this.#transaction.beforeWorldWrite()) this.#saveRow(this.#world.table(table).type, row)
   }
 
   writingInt(at: number): void {
-    if (!this.#transaction.enterWorld()) return
+    if (!this.#transaction.beforeWorldWrite()) return
     const ints = this.#room(3)
     ints[this.#length++] = this.#world.ints[at] as number
     ints[this.#length++] = at
@@ -81,7 +81,7 @@ export class WorldUndoLog implements WorldUndo {
 
   spawning(table: number, row: number): void {
     this.writingInt(HEADER_COUNTS + table)
-    if (this.#transaction.enterWorld()) this.#saveRow(this.#world.table(table).type, row)
+    if (this.#transaction.beforeWorldWrite()) this.#saveRow(this.#world.table(table).type, row)
   }
 
   takingId(): void {

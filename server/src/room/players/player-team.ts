@@ -108,7 +108,7 @@ export class PlayerTeams implements StateOwner {
         `Use a whole number from 1 to ${MAX_TEAM}, or 0 for no team.`,
       )
     }
-    this.#transaction.enter()
+    this.#transaction.beforeWrite()
     if (!isShared) this.#warn('team-not-shared')
     const change = player.presence.state === 'gone' ? undefined : this.#ranked()?.changeTeam(player.who.identity, team)
     if (change === 'refused') return this.#warn('ranked-team-kept')

@@ -2,7 +2,7 @@
 import { NetError } from '@tickmesh/shared'
 
 /** The error gets the stack of `firstWrite`, so that it names the line to move. */
-export function wroteAndWaits(firstWrite: Error | undefined): NetError {
+export function wroteBeforeAwaitError(firstWrite: Error | undefined): NetError {
   const error = new NetError(
     'BAD_STATE',
     'the function changed the room and returned a promise, but only synchronous code can change a room.',
@@ -12,7 +12,7 @@ export function wroteAndWaits(firstWrite: Error | undefined): NetError {
   return error
 }
 
-export function returnedFunction(): NetError {
+export function returnedFunctionError(): NetError {
   return new NetError(
     'BAD_ARGUMENT',
     'the function returned a function, but only an `async` rule can do that.',
@@ -20,7 +20,7 @@ export function returnedFunction(): NetError {
   )
 }
 
-export function endedFirst(): NetError {
+export function roomEndedBeforeHookError(): NetError {
   return new NetError(
     'BAD_STATE',
     'the room had ended when this hook began, so the function that it returned after waiting cannot run.',
@@ -28,12 +28,12 @@ export function endedFirst(): NetError {
   )
 }
 
-export function mustNotWait(name: string, remedy: string): NetError {
+export function mustNotWaitError(name: string, remedy: string): NetError {
   return new NetError('BAD_STATE', `${name} returned a promise, but it must finish at once.`, remedy)
 }
 
 /** `isOver` is false while the room is stopped for a migration, which can still fail. */
-export function roomIsGone(isOver: boolean): NetError {
+export function roomIsGoneError(isOver: boolean): NetError {
   const remedy = 'Use the `room` of the next `onCreate` or `onRestore`, or reach a player with `accounts.deliver`.'
   const problem = `room.call changes nothing, because the room ${isOver ? 'has ended or moved' : 'is moving'}.`
   return new NetError(isOver ? 'BAD_STATE' : 'NOT_READY', problem, remedy)

@@ -20,7 +20,7 @@ import { PlayerFacade } from '../players/player-facade.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { ReplicatedTable } from '../state/replicated-table.ts'
 import { BackOff } from './back-off.ts'
-import { mustNotWait } from './call-errors.ts'
+import { mustNotWaitError } from './call-errors.ts'
 import type { HookRunner } from './hook-runner.ts'
 
 export interface AnswersParts {
@@ -148,7 +148,7 @@ export class EffectAnswers implements StateOwner {
       const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
       const result = hooks.transact(player, () => hooks.rules.answers?.[name]?.(hooks.room, given))
       if (result instanceof Promise)
-        throw mustNotWait(`rules.answers.${name}`, 'Wait in an effect, whose answer then reaches a handler.')
+        throw mustNotWaitError(`rules.answers.${name}`, 'Wait in an effect, whose answer then reaches a handler.')
       this.#backOff.forget(id)
       return true
     } catch (error) {

@@ -10,7 +10,7 @@ import type { Match, Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { BackOff } from './back-off.ts'
-import { endedFirst, returnedFunction, wroteAndWaits } from './call-errors.ts'
+import { returnedFunctionError, roomEndedBeforeHookError, wroteBeforeAwaitError } from './call-errors.ts'
 import { FailedCalls, type FailureDetails } from './failed-calls.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
 import type { RulesDiagnostics } from './rules-diagnostics.ts'
@@ -53,7 +53,7 @@ export class HookRunner {
   occasion: Occasion | undefined = undefined
   /** The player and the options of the call that is on the stack. */
   player: ServerPlayer | undefined = undefined
-  running: CallOptions | undefined = undefined
+  callOptions: CallOptions | undefined = undefined
   readonly calls = new PendingAsyncHooks()
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
@@ -84,7 +84,7 @@ export class HookRunner {
     this.handle = handle
     this.backOff = new BackOff(match.game.tickRate)
     const { listeners } = match.transaction
-    listeners.onLastingChange = () => this.running?.onLastingChange?.()
+    listeners.onLastingChange = () => this.callOptions?.onLastingChange?.()
     if (!options.development) return
     listeners.onFirstWrite = () => {
       this.firstWrite = new Error('the first write')
@@ -97,12 +97,12 @@ export class HookRunner {
    */
   transact(player: ServerPlayer | undefined, run: () => unknown, options?: CallOptions): unknown {
     const { transaction } = this.match
-    const { running, player: outerPlayer } = this
+    const { callOptions: outerOptions, player: outerPlayer } = this
     const { hasWritten } = transaction
     transaction.begin()
     transaction.hasWritten = false
     this.options.crashes?.running(this.lateCalls.matchId)
-    this.running = options
+    this.callOptions = options
     this.player = player
     try {
       const result = this.checked(run(), options)
@@ -114,7 +114,7 @@ export class HookRunner {
       transaction.hasWritten = hasWritten
       throw error
     } finally {
-      this.running = running
+      this.callOptions = outerOptions
       this.player = outerPlayer
       this.options.crashes?.running()
     }
@@ -122,7 +122,7 @@ export class HookRunner {
 
   private checked(result: unknown, options: CallOptions | undefined): unknown {
     // To ignore the function would lose its writes. But it may also be meant for later, like one that unsubscribes.
-    if (typeof result === 'function') throw returnedFunction()
+    if (typeof result === 'function') throw returnedFunctionError()
     if (!isThenable(result)) {
       options?.finish?.(result)
       return result
@@ -130,7 +130,7 @@ export class HookRunner {
     const promise = Promise.resolve(result)
     // If the call is undone, nothing waits for its promise.
     promise.catch(ignore)
-    if (this.match.transaction.hasWritten) throw wroteAndWaits(this.firstWrite)
+    if (this.match.transaction.hasWritten) throw wroteBeforeAwaitError(this.firstWrite)
     return promise
   }
 
@@ -141,7 +141,7 @@ export class HookRunner {
     void Promise.allSettled([promise]).then(([outcome]) => {
       const resume = (): void => {
         end()
-        if (!this.hasEnded && call.isWanted?.() !== false) call.resume(() => restOf(outcome))
+        if (!this.hasEnded && call.isWanted?.() !== false) call.resume(() => runContinuation(outcome))
         else this.discard(outcome, call, isLastHook)
       }
       if (this.hasEnded || call.holdsTicks === true) return resume()
@@ -155,7 +155,7 @@ export class HookRunner {
     while (this.due.length > 0) this.due.shift()?.()
   }
 
-  /** Continues no more `async` rules. No save or copy would get their writes, but their effects would leave. */
+  /** Continues no more `async` rules. After the end, their writes would be lost while their effects still ran. */
   end(): void {
     this.hasEnded = true
     this.resumeDue()
@@ -164,14 +164,14 @@ export class HookRunner {
   private discard(outcome: PromiseSettledResult<unknown>, { name, player }: DeferredCall, isLastHook: boolean): void {
     if (outcome.status === 'rejected') return this.failed(name, outcome.reason, player)
     if (typeof outcome.value !== 'function' || !this.hasEnded) return
-    if (isLastHook) return this.failed(name, endedFirst(), player)
+    if (isLastHook) return this.failed(name, roomEndedBeforeHookError(), player)
     const message = `the room ended or moved while rules.${name} was waiting, so the function that it returned does not run. Use room.effect for what must not get lost.`
     const { id: room, log } = this.options
     log({ level: 'warn', event: 'hook-outlived-room', message, room, ...(player && { player: player.id }) })
   }
 
   onTick(): void {
-    this.calls.awaitsTick = false
+    this.calls.hasUnloggedCall = false
     if (this.rules.onTick !== undefined && !this.backOff.waits('onTick', this.match.tick))
       this.callOnTick(this.runOnTick)
   }
@@ -209,7 +209,7 @@ export class HookRunner {
   }
 }
 
-function restOf(outcome: PromiseSettledResult<unknown>): unknown {
+function runContinuation(outcome: PromiseSettledResult<unknown>): unknown {
   if (outcome.status === 'rejected') throw outcome.reason
   const { value } = outcome
   return typeof value === 'function' ? value() : value

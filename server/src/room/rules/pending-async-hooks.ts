@@ -10,7 +10,7 @@ const MAX_GAP_MS = 500
 
 export class PendingAsyncHooks {
   /** True if `room.call` has run since the last tick. What it has changed reaches other shards with the next one. */
-  awaitsTick = false
+  hasUnloggedCall = false
   readonly #calls = new Set<{ readonly sinceMs: number }>()
   #wait: { readonly sinceMs: number; untilMs: number } | undefined
 
@@ -43,7 +43,7 @@ export class PendingAsyncHooks {
   /** Returns whether a migration has to wait. Call this again until it need not. `maxMs` is the most time that it can spare. */
   delayMigration(nowMs: number, maxMs = Number.POSITIVE_INFINITY): boolean {
     const young = [...this.#calls].filter(({ sinceMs }) => nowMs - sinceMs < MAX_CALL_MS)
-    if (young.length === 0 && !this.awaitsTick) return false
+    if (young.length === 0 && !this.hasUnloggedCall) return false
     this.#wait ??= { sinceMs: nowMs, untilMs: nowMs + MAX_GAP_MS }
     const wait = this.#wait
     if (young.some(({ sinceMs }) => sinceMs <= wait.sinceMs)) wait.untilMs = nowMs + MAX_GAP_MS

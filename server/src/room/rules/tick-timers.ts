@@ -110,7 +110,7 @@ export class TickTimers implements StateOwner {
     const { transaction } = this.match
     const ticks = this.ticksOf(ms)
     if (this.phase !== 'running') return { cancel() {} }
-    transaction.enter()
+    transaction.beforeWrite()
     if (this.byId.size >= MAX_TIMERS) {
       throw new NetError(
         'BAD_STATE',
@@ -250,7 +250,7 @@ export class TickTimers implements StateOwner {
     if (this.phase === 'kept') return this.cancelInNextRoom(timer)
     // Standbys learn of it with a tick.
     this.room.wake()
-    transaction.enter()
+    transaction.beforeWrite()
     this.byId.delete(timer.id)
     const at = this.waiting.indexOf(timer)
     const wasAwaited = this.awaited.delete(timer)

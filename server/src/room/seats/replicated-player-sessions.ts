@@ -67,7 +67,7 @@ export class ReplicatedPlayerSessions implements StateOwner {
         // -1, because the secrets of a player from another shard have not changed here, but belong into the copy.
         const known = { ...this.#introduce(notes, player), secretChanges: -1 }
         // The keyframe's world lacks the changes of a `room.call` since the tick, so its messages wait, too.
-        const lastSaid = this.#parts.hooks.calls.awaitsTick ? said : undefined
+        const lastSaid = this.#parts.hooks.calls.hasUnloggedCall ? said : undefined
         this.#noteChanges(notes, { ...known, said: oldestNoted(player.connection.messages) }, lastSaid)
       }
       return

@@ -138,7 +138,7 @@ export class Seats {
       watches: this.parts.features.services.watches,
       wakeRoom,
       setGrace: (player: ServerPlayer, ms: number | undefined) => {
-        match.transaction.enter()
+        match.transaction.beforeWrite()
         match.transaction.onCommit(() => changeGrace({ ...this.parts, seats: this }, player, ms))
       },
       transaction: match.transaction,

@@ -3,7 +3,7 @@
  * before it. A value is overwritten if the edit during the visit leaves no trace, although the earlier one does. So a
  * value that the rules always set anew, such as the last room's id, is no finding.
  */
-import type { CharacterChange } from '@tickmesh/server/database'
+import { type CharacterChange, operatorsInMemory } from '@tickmesh/server/memory-edits'
 import { MemoryStore } from '@tickmesh/server/memory-saves'
 import { NetError } from '@tickmesh/shared'
 import { equalPlain, isRecord } from '@tickmesh/shared/internal'
@@ -68,11 +68,10 @@ async function visit(
 ): Promise<Visit | undefined> {
   const { game, rules } = await options.copies.forServer()
   const { seed, roomOptions } = options
-  const { operatorsInMemory } = await import('@tickmesh/server/database')
   // A character's history also reads the audit log.
   const database = new MemoryStore(() => 0, operatorsInMemory)
   const lab = new Lab({ game, rules, seed, roomOptions, database, keepsPlayers: true, development: false })
-  const edits = await characterEditsOf(lab)
+  const edits = characterEditsOf(lab)
   const applied: Edit[] = []
   const apply = (all: readonly Edit[]) => {
     for (const edit of all) edits.change(ACCOUNT, [edit]).then(() => applied.push(edit), ignoreRefusal)
