@@ -8,8 +8,8 @@ export type NetErrorCode =
    */
   | 'BAD_ARGUMENT'
   /**
-   * The call is not possible now: for example, a spectator calls `room.press`, the server has no lobby, or a room has
-   * too many timers.
+   * The call is not possible now: for example, code changes a room after an `await`, a spectator calls `room.press`,
+   * the server has no lobby, or a room has too many timers.
    */
   | 'BAD_STATE'
   /**

@@ -1,7 +1,7 @@
 /** The ids under which the database keeps deliveries. Receipts have their hashes, so they must never change. */
 import { parseJson } from '@tickmesh/shared/internal'
 
-/** The ids of the effects that its handler queues replace the last two parts. */
+/** Has the shape of an effect's id. The handler's effects are named after it, with their own numbers in place of `0/0`. */
 export const idOfDelivery = (senderId: string) => `delivery:${senderId}/0/0`
 
 /** An edit's id is unique per character. */
