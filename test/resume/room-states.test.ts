@@ -327,7 +327,7 @@ describe.each(['upgrade', 'restart'] as const)('a release that adds the first te
 it('a ranked match from a shard that notes no teams keeps those of its roster with the first teamOnly field', () => {
   const lab = new Lab({ game: yardGame({ hasTeams: true }), rules: {}, seed: 1 })
   const { world } = lab.host.runner.openRoom('main').match.sim
-  const player = { seat: 1, who: {}, stay: { state: 'here' } }
+  const player = { seat: 1, who: {}, presence: { state: 'here' } }
   const teams = new PlayerTeams({ sim: { world } }, [player], () => ({ teamOf: () => 2 }), {
     id: 'main',
     log: () => {},

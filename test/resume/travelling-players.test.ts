@@ -10,7 +10,7 @@ it('a room and its standbys keep the newest 1,000 departures, and forget those t
   const departures = new OutgoingPlayerTransfers('town', [], { dismissOnceLogged() {} }, { afterLogged() {} }, options)
   const outsideCalls = { onUndo() {}, onCommit: (run) => run() }
   const send = (id: string) =>
-    departures.begin({ id, who: {}, stay: { state: 'here' }, connection: {} }, {}, outsideCalls)
+    departures.begin({ id, who: {}, presence: { state: 'here' }, connection: {} }, {}, outsideCalls)
   const copy = (which: 'all' | 'changes', replicaStateTables = new ReplicaStateTables()) => {
     const notes = []
     departures.note(notes, which)

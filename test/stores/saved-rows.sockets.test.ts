@@ -47,7 +47,7 @@ it('says why it cannot read a file, and leaves no copy', async () => {
   await expect(read(file)).rejects.toThrow('does not exist')
   writeFileSync(file, 'my notes')
   await expect(read(file)).rejects.toThrow('not a database')
-  await expect(read(await earlierFile(`UPDATE tickmesh_meta SET value = '2'`))).rejects.toThrow('format 2')
+  await expect(read(await earlierFile(`UPDATE tickmesh_meta SET value = '99'`))).rejects.toThrow('format 99')
   expect(readdirSync(temporary)).toEqual([])
 })
 

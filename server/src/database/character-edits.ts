@@ -144,7 +144,11 @@ async function find({ database, games }: Parts, account: string, name: string | 
   const read = async (): Promise<History> => {
     const history = await database.request('history', { key })
     if (history !== null) return history
-    throw new NetError('BAD_ARGUMENT', `"${account}" has no saved character.`, 'Give the id of an account, not a name.')
+    throw new NetError(
+      'BAD_ARGUMENT',
+      `"${account}" has no saved character.`,
+      'Give the id of an account, not a name. For a new player, try again after its first save.',
+    )
   }
   return { kind, key, read }
 }

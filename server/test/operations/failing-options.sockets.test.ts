@@ -90,10 +90,8 @@ it('a server that closes waits until async functions and effects have saved what
     {},
     {
       ...walkerRules,
-      onLeave(room, player) {
-        room.effect('save', player.seat)
-        return slowly('left')
-      },
+      onLeave: (room, player) => room.effect('save', player.seat),
+      onDispose: () => slowly('left'),
       effects: { save: ({ data }) => slowly(`seat ${data}`) },
     },
   )

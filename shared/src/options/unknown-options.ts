@@ -12,7 +12,7 @@ export type Call = Exclude<keyof typeof KNOWN_OPTIONS, `${string}>${string}`>
 
 /** An option of one of these is often given to another function. */
 const HOMES = ['defineGame', 'defineRules', 'serve', 'join'] as const
-const MAX_LISTED = 13
+const MAX_LISTED = 16
 
 /** Also looks into the objects within `options`. */
 export function unknownOptions(call: Call, options: unknown): Advice[] {
