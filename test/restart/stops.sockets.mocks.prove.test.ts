@@ -17,7 +17,8 @@ const gameAt = (tickRate) => defineGame({ id: 'prize', tickRate, input: {}, enti
 
 function machine(setUp) {
   const matchesDir = mkdtempSync(`${tmpdir()}/tickmesh-stops-`)
-  onTestFinished(() => rmSync(matchesDir, { recursive: true }))
+  // The process does not really exit, so a write that has hung can still arrive.
+  onTestFinished(() => rmSync(matchesDir, { recursive: true, maxRetries: 5 }))
   onTestFinished(() => vi.restoreAllMocks())
   const backend = { isDown: false, tried: new Set(), paid: new Set() }
   const pay = ({ id }) => {

@@ -56,11 +56,15 @@ function withLocks(isDue: string, altered: readonly string[], sql: string): stri
   END IF;`
 }
 
+/** The functions of 0.9.0's triggers. Another user may have created them, and they do no harm. */
+const DROP_RETIRED = `BEGIN DROP FUNCTION IF EXISTS tickmesh_edit_kept, tickmesh_edit_added, tickmesh_edit_applied;
+  EXCEPTION WHEN insufficient_privilege THEN NULL; END`
+
 /** Every backup locks `tickmesh_meta`, so that lock stands for all the tables which a migration may change. */
 function migration(sql: string, at: number): string {
   const isDue = `(${READ_FORMAT}) = ${at}`
   if (at === 0) return `IF ${isDue} THEN ${sql}; END IF;`
-  return withLocks(isDue, ['tickmesh_meta'], `${REQUIRE_OWNER}; ${sql}; ${COPY_GRANTS}`)
+  return withLocks(isDue, ['tickmesh_meta'], `${REQUIRE_OWNER}; ${sql}; ${DROP_RETIRED}; ${COPY_GRANTS}`)
 }
 
 function addition(sql: string, at: number): string {
