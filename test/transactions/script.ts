@@ -62,7 +62,7 @@ export class Script {
   readonly #leftOut: Failures | undefined
   readonly #ground: Ground
   readonly #runs = new Map<string, number>()
-  /** By call, because a tick's steps and commands may run again. Only their last run counts. */
+  /** Each call's results. If a tick runs its steps and commands again, the new results replace the old. */
   readonly #gains = new Map<string, Gains>()
   /** The calls that wait for their hook or step. A step then keeps its call for that tick. */
   readonly #due: { readonly call: number; tick?: number; id?: number | undefined }[] = []

@@ -39,7 +39,7 @@ export interface ConversionOptions {
   readonly evicted?: EvictedSeats | undefined
 }
 
-/** By seat. One that is above `maxPlayers` has the ids of its entities, which are without an owner in the new world. */
+/** Maps each evicted seat to entity ids. Only a seat above `maxPlayers` has any: its entities, which lose their owner. */
 export type EvictedSeats = Map<number, number[]>
 
 /** Why something does not fit. A match that does not last goes on without it if it `isRemoved`, and is refused otherwise. */

@@ -64,7 +64,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   /** Undefined if the rules have no saved fields. */
   readonly belongings: SavedFieldSync | undefined
   readonly #parts: CharacterParts & SlotParts
-  /** By the `player` of the rules. A slot outlasts its player, so that an `async` `onLeave` can still read it. */
+  /** Maps the rules' `player` object to its character. An `async` `onLeave` can still read it after the player has left. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
   readonly #bySeat: (LoadedCharacter | undefined)[] = []
   /** By key: the players who have their character, and those who wait for it. */
