@@ -109,28 +109,56 @@ it('the last write that a save has is delivered, although unsaved writes with it
   expect(writes.at(-1)).toBe(Number(saves[1][0].effects.at(-1).data))
 })
 
-it('two rooms that write one key at once both save their writes', async () => {
-  const rules = {
-    ...QUIET,
-    messages: { ...messages, sell: (room) => room.effect('write', room.id, { key: 'shared' }) },
-    effects: { write: () => Promise.reject(new Error('503')) },
+describe('two rooms that write one key at once', () => {
+  /** Each sale writes the key. A save takes 500 ms. */
+  async function bothSell() {
+    const [saves, writes] = [[], []]
+    const rules = {
+      ...QUIET,
+      messages: { ...messages, sell: (room) => room.effect('write', room.id, { key: 'shared' }) },
+      effects: { write: ({ data }) => void writes.push(data) },
+    }
+    let running = 0
+    const played = await annPlays({
+      rules,
+      line: (store) => ({
+        ask(name, given, done) {
+          if (name !== 'save') return store.ask(name, given, done)
+          saves.push({ beside: running++, effects: (given.effects ?? []).map(({ room }) => room) })
+          played.rig.time.at(played.rig.time.now() + 500, () => {
+            running--
+            store.ask(name, given, done)
+          })
+        },
+      }),
+    })
+    const bob = await played.enter('bob', 'inn')
+    await played.ann.ask('sell')
+    await bob.ask('sell')
+    return { ...played, saves, writes }
   }
-  const saved = []
-  const { rig, ann, enter } = await annPlays({
-    rules,
-    line: (store) => ({
-      ask(name, given, done) {
-        if (name !== 'save') return store.ask(name, given, done)
-        saved.push(...(given.effects ?? []).map(({ room }) => room))
-        rig.time.at(rig.time.now() + 500, () => store.ask(name, given, done))
-      },
-    }),
+
+  it('save in turn, each with its write', async () => {
+    const { rig, saves, writes } = await bothSell()
+    await rig.run(2_000)
+    expect(saves).toEqual([
+      { beside: 0, effects: ['den'] },
+      { beside: 0, effects: ['inn'] },
+    ])
+    expect(writes.at(-1)).toBe('inn')
   })
-  const bob = await enter('bob', 'inn')
-  await ann.ask('sell')
-  await bob.ask('sell')
-  await rig.run(2_000)
-  expect(saved).toEqual(['den', 'inn'])
+
+  it('leave out a write that a newer one has replaced while its save waited', async () => {
+    const { rig, enter, ann, saves, writes } = await bothSell()
+    const cat = await enter('cat', 'hut')
+    await ann.ask('sell')
+    await cat.ask('sell')
+    await rig.run(4_000)
+    expect([writes.at(-1), saves.filter(({ beside, effects }) => beside > 0 && effects.length > 0)]).toEqual([
+      'hut',
+      [],
+    ])
+  })
 })
 
 it('while the database is away, effects fill their queue, and then `room.effect` says why', LONG, async () => {

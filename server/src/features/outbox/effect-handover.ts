@@ -7,7 +7,7 @@ import type { EffectHandover, RoomEffects } from '../../room/effects/effect-outb
 import type { OutboxEffect } from '../../store/outbox-api.ts'
 import type { Store } from '../../store/store-api.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
-import type { OutboxKeys } from './outbox-keys.ts'
+import type { OutboxKeys, Turn } from './outbox-keys.ts'
 
 export interface HandoverHost {
   readonly database: Store
@@ -25,8 +25,10 @@ export interface HandoverHost {
 
 export interface Sending {
   readonly by: 'save' | 'request'
-  readonly rows: ReadonlyMap<RoomEntry, OutboxEffect>
+  readonly rows: Map<RoomEntry, OutboxEffect>
+  /** No later than the start of the rows' leases. */
   readonly sentMs: number
+  turn?: Turn
 }
 
 const RETRY_MS = 250
@@ -46,7 +48,6 @@ export function outboxRowOf(effects: RoomEffects, effect: RoomEntry, origin: str
 }
 
 export class OutboxHandover implements EffectHandover {
-  isIncomplete = false
   readonly #effects: RoomEffects
   readonly #host: HandoverHost
   #sending: Sending | undefined
@@ -64,7 +65,22 @@ export class OutboxHandover implements EffectHandover {
     if (!this.isPossible) return undefined
     // A world that cannot be packed begins its last save anew.
     this.cancel()
-    return this.#begin('save', this.#effects.pending())
+    return [...(this.#begin('save', this.#effects.pending())?.rows.values() ?? [])]
+  }
+
+  awaitTurn(send: (replaced: ReadonlySet<string>) => void): void {
+    const sending = this.#sending
+    if (sending === undefined) return send(new Set())
+    const { rows } = sending
+    sending.turn = {
+      rows: [...rows.values()],
+      send() {
+        const replaced = [...rows.keys()].filter(({ isSuperseded }) => isSuperseded === true)
+        for (const effect of replaced) rows.delete(effect)
+        send(new Set(replaced.map(({ id }) => id)))
+      },
+    }
+    this.#host.keys.beginTurn(sending.turn)
   }
 
   saved(): void {
@@ -76,22 +92,18 @@ export class OutboxHandover implements EffectHandover {
     if (this.#sending?.by === 'save') this.cancel()
     // During an outage, a request would only hold up newer effects with the same keys.
     if (this.#sending !== undefined || this.#host.readiness() !== 'ready') return
-    const final = this.#effects.pending().filter(({ tick }) => tick <= committedTick)
-    this.#begin('request', final)
-    if (this.#sending !== undefined) this.#send(this.#sending)
+    const { keys } = this.#host
+    const due = this.#effects.pending().filter((effect) => effect.tick <= committedTick && !keys.isSending(effect))
+    const sending = this.#begin('request', due)
+    if (sending !== undefined) this.awaitTurn(() => this.#send(sending))
   }
 
-  #begin(by: Sending['by'], effects: readonly RoomEntry[]): OutboxEffect[] {
-    const { keys, timer, origin, claim } = this.#host
+  #begin(by: Sending['by'], effects: readonly RoomEntry[]): Sending | undefined {
+    const { timer, origin, claim } = this.#host
     const rows = new Map<RoomEntry, OutboxEffect>()
     let length = 0
     for (const effect of effects) {
       if (effect.isSuperseded === true) continue
-      // Two requests may commit in either order, so only one at a time has effects with a name and key.
-      if (keys.isSending(effect)) {
-        this.isIncomplete = true
-        continue
-      }
       if (by === 'save') effect.isInSave = true
       const row = outboxRowOf(this.#effects, effect, origin())
       // The others need a real claim: an older write may be ahead of them, or an earlier process may have added them.
@@ -100,9 +112,8 @@ export class OutboxHandover implements EffectHandover {
       length += row.data.length
       if (by === 'request' && length > MAX_REQUEST_LENGTH) break
     }
-    keys.beginSending([...rows.values()])
     this.#sending = rows.size === 0 ? undefined : { by, rows, sentMs: timer.nowMs() }
-    return [...rows.values()]
+    return this.#sending
   }
 
   /** A request without an answer may have worked, so it is repeated as it is. */
@@ -117,12 +128,15 @@ export class OutboxHandover implements EffectHandover {
 
   #commit(sending: Sending): void {
     this.#host.keys.add([...sending.rows.values()])
-    this.cancel()
+    this.#sending = undefined
+    // The next request must leave out what these rows replace.
     this.#host.added(sending)
+    if (sending.turn !== undefined) this.#host.keys.endTurn(sending.turn)
   }
 
   cancel(): void {
-    this.#host.keys.endSending([...(this.#sending?.rows.values() ?? [])])
+    const turn = this.#sending?.turn
     this.#sending = undefined
+    if (turn !== undefined) this.#host.keys.endTurn(turn)
   }
 }

@@ -21,6 +21,15 @@ interface Entry {
   isActive: boolean
 }
 
+/** A request that adds effects. */
+export interface Turn {
+  readonly rows: readonly Keyed[]
+  /** Cleared when it is called. */
+  send: (() => void) | undefined
+}
+
+const slotsOf = ({ rows }: Turn) => [...new Set(rows.filter(({ key }) => key !== undefined).map(slotOf))]
+
 export class OutboxKeys {
   /** Counts the calls of `add`. A request notes it when it is sent, so that its answer does not change rows added later. */
   revision = 0
@@ -28,8 +37,8 @@ export class OutboxKeys {
   readonly toReplace = new Map<string, KeyedEffect>()
   /** By key, and then by id. */
   readonly #entries = new Map<string, Map<string, Entry>>()
-  /** By name and key, the ids in the request that is under way. */
-  readonly #sending = new Map<string, Set<string>>()
+  /** By name and key, the requests that have such effects. The first is under way, unless it waits for another key. */
+  readonly #queues = new Map<string, Turn[]>()
   readonly #onFull: () => void
 
   constructor(onFull: () => void) {
@@ -41,16 +50,30 @@ export class OutboxKeys {
   }
 
   isSending(effect: Keyed): boolean {
-    return effect.key !== undefined && this.#sending.has(slotOf(effect))
+    return effect.key !== undefined && this.#queues.has(slotOf(effect))
   }
 
-  beginSending(rows: readonly Keyed[]): void {
-    for (const row of rows.filter(({ key }) => key !== undefined))
-      this.#sending.set(slotOf(row), (this.#sending.get(slotOf(row)) ?? new Set<string>()).add(row.id))
+  /** Sends the request once all earlier ones with the name and key of one of its effects have ended. */
+  beginTurn(turn: Turn): void {
+    for (const slot of slotsOf(turn)) this.#queues.getOrInsert(slot, []).push(turn)
+    this.#sendIfFirst(turn)
   }
 
-  endSending(rows: readonly Keyed[]): void {
-    for (const row of rows) if (row.key !== undefined) this.#sending.delete(slotOf(row))
+  endTurn(turn: Turn): void {
+    const slots = slotsOf(turn)
+    for (const slot of slots) {
+      const others = this.#queues.get(slot)?.filter((other) => other !== turn) ?? []
+      if (others.length > 0) this.#queues.set(slot, others)
+      else this.#queues.delete(slot)
+    }
+    for (const slot of slots) this.#sendIfFirst(this.#queues.get(slot)?.[0])
+  }
+
+  #sendIfFirst(turn: Turn | undefined): void {
+    if (turn?.send === undefined || slotsOf(turn).some((slot) => this.#queues.get(slot)?.[0] !== turn)) return
+    const { send } = turn
+    turn.send = undefined
+    send()
   }
 
   add(rows: readonly Keyed[], revision = ++this.revision, foundMs?: number): void {
@@ -76,9 +99,9 @@ export class OutboxKeys {
 
   /** Whether a room may run this effect. Puts the rows that it must wait for on the list `toReplace`. */
   isClear(effect: KeyedEffect & Pick<RoomEntry, 'isInherited'>, queuedMs: number): boolean {
-    if (this.#sending.size + this.#entries.size === 0) return true
+    if (this.#queues.size + this.#entries.size === 0) return true
     const { key } = effect
-    if (this.#sending.get(slotOf(effect))?.has(effect.id) === false) return false
+    if (this.#queues.get(slotOf(effect))?.[0]?.rows.some(({ id }) => id === effect.id) === false) return false
     const older = [...(this.#entries.get(key) ?? [])].filter(
       ([id, { name, version, foundMs = queuedMs }]) =>
         name === effect.name && id !== effect.id && foundMs <= queuedMs && mayReplace(effect, { version }),

@@ -38,7 +38,7 @@
  */
 
 import { NetError } from '@tickmesh/shared'
-import type { EffectHandover } from '../../room/effects/effect-outbox.ts'
+import type { CarriedEffects } from '../../room/effects/effect-outbox.ts'
 import type { SaveStatus } from '../../room/extension/room-feature.ts'
 import { hasEnded } from '../../room/lifecycle/closing-state.ts'
 import type { Rows, StateNote } from '../../room/state/replicated-state-api.ts'
@@ -72,8 +72,7 @@ interface Pending {
   save: Save
   readonly tick: number
   readonly waiters: readonly Waiter[]
-  /** Undefined for the last save, whose effects the room's ending hands over. */
-  readonly effects: EffectHandover | undefined
+  readonly effects: CarriedEffects | undefined
   /** The save is sent when both are true. */
   isPacked: boolean
   isCommitted: boolean
@@ -248,7 +247,7 @@ export class SaveSession implements SaveStatus {
     const pending = this.#pending
     if (pending === undefined || pending.isCommitted || tick < pending.tick) return
     pending.isCommitted = true
-    if (pending.isPacked) this.#send(pending)
+    if (pending.isPacked) this.#sendInTurn(pending)
   }
 
   #begin(tick: number): void {
@@ -271,9 +270,9 @@ export class SaveSession implements SaveStatus {
       row.isChanged = false
       row.mayBeFree ||= isLeft
     }
-    const handover = this.room.effects?.()
+    const handover = this.#last?.effects ?? this.room.effects?.()
     // An abandoned room has no effects any more, but its last save repeats the rows of the replaced one.
-    const effects = (this.#last?.effects ?? handover)?.forSave() ?? this.#replaced?.save.effects ?? []
+    const effects = handover?.forSave() ?? this.#replaced?.save.effects ?? []
     const save = {
       ...(this.#last?.save ?? this.#draw()),
       rows,
@@ -303,7 +302,16 @@ export class SaveSession implements SaveStatus {
     const rows = pending.save.rows.map((row) => (row.key === key ? { ...row, content } : row))
     pending.save = { ...pending.save, rows }
     pending.isPacked = true
-    if (pending.isCommitted) this.#send(pending)
+    if (pending.isCommitted) this.#sendInTurn(pending)
+  }
+
+  #sendInTurn(pending: Pending): void {
+    if (pending.effects === undefined) return this.#send(pending)
+    pending.effects.awaitTurn((replaced) => {
+      const effects = pending.save.effects?.filter(({ id }) => !replaced.has(id)) ?? []
+      if (replaced.size > 0) pending.save = { ...pending.save, effects }
+      this.#send(pending)
+    })
   }
 
   #send(pending: Pending): void {
@@ -388,7 +396,6 @@ export class SaveSession implements SaveStatus {
     }
     this.state = 'open'
     effects?.saved()
-    if (effects?.isIncomplete === true) this.#saveWithin(0)
     this.room.onNews()
   }
 

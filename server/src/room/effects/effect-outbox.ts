@@ -15,10 +15,13 @@ export interface RoomEffects {
 export interface EffectHandover {
   /** False if the database ends with this process. The room then keeps its effects. */
   readonly isPossible: boolean
-  /** True if the save lacks an effect, because another request was adding one with its name and key. */
-  readonly isIncomplete: boolean
   /** Call this when their save begins. Returns the rows that it must add, or undefined if it can add none. */
   forSave(): readonly OutboxEffect[] | undefined
+  /**
+   * Call this when that save could be sent. Two requests may commit in either order, so it waits for those that have effects
+   * with the same name and key. `send` gets the ids of the effects that newer ones have replaced by then.
+   */
+  awaitTurn(send: (replaced: ReadonlySet<string>) => void): void
   /** Call this when the database has confirmed that save. */
   saved(): void
   /** Call this when no answer to that save will come. The effects stay in their room. */
@@ -27,7 +30,7 @@ export interface EffectHandover {
   advance(committedTick: number): void
 }
 
-export type CarriedEffects = Pick<EffectHandover, 'forSave' | 'saved'>
+export type CarriedEffects = Pick<EffectHandover, 'forSave' | 'awaitTurn' | 'saved' | 'cancel'>
 
 export interface EffectOutbox {
   /** False if the database ends with this process. */

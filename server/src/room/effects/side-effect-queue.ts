@@ -30,7 +30,7 @@ const UNSURE_HEIRS: readonly Heir[] = [undefined, 'outbox', 'standbys']
 
 /**
  * What happens in the table of an ended room.
- * - `added`: an `async` function of the rules has gone on after the end, and has started an effect.
+ * - `added`: `onUnload` has queued an effect.
  * - `dropped`: the copies must drop an effect.
  * - `due`: an effect may be able to run.
  * - `emptied`: no effect is left.
@@ -152,16 +152,16 @@ export class SideEffectQueue implements StateOwner {
     this.repeatedEnd = repeatedEnd
   }
 
-  /** If one effect of the last hooks is pending, the others are pending or done, unless they follow an `await`. */
+  /** If one effect of the last hooks is pending, the others are pending or done. `onUnload` runs after them. */
   private isRepeat(tick: number, name: string, data: unknown): boolean {
     const { repeatedEnd, options, ids } = this
     if (repeatedEnd === undefined) return false
     const isPending = repeatedEnd.match(name, data)
-    const followsAwait = this.onChange !== undefined
-    if (!isPending && (followsAwait || repeatedEnd.haveHooksRun === 'unknown')) return false
+    const isOfUnload = this.onChange !== undefined
+    if (!isPending && (isOfUnload || repeatedEnd.haveHooksRun === 'unknown')) return false
     // An effect that is done has used up its id.
     if (!isPending) ids.inTick(tick)
-    const isRepeated = (effect: RoomEntry) => !followsAwait && effect.tick === tick && !effect.isInherited
+    const isRepeated = (effect: RoomEntry) => !isOfUnload && effect.tick === tick && !effect.isInherited
     const earlier = [...this.effects.values()].filter(isRepeated)
     for (const effect of earlier) this.forget(effect)
     if (repeatedEnd.haveHooksRun === 'yes') return true
@@ -170,7 +170,7 @@ export class SideEffectQueue implements StateOwner {
     return true
   }
 
-  /** Drops the effects of later ticks, also those that `async` hooks still add. Without a tick, this does nothing. */
+  /** Drops the effects of later ticks, also those that `onUnload` still adds. Without a tick, this does nothing. */
   dropAfter(tick: number | undefined): void {
     if (tick === undefined) return
     this.revertedTick = tick
@@ -380,8 +380,7 @@ export class SideEffectQueue implements StateOwner {
 
   /** Drops all effects, because another room continues the match. Functions that already run cannot be stopped. */
   stop(): void {
-    this.stopped =
-      'a stop or a migration replaced the room while the function that asked for it was waiting. Call room.effect before the first await'
+    this.stopped = 'another room continues its match'
     this.clear()
   }
 

@@ -4,8 +4,7 @@
  * that the match has ended, or nothing of the end has left the server.
  *
  * The copies stay until that work is done or in the database's outbox, so that another process can finish it.
- * This object outlives the room, and
- * keeps it in memory only for as long as it has copies.
+ * This object outlives the room, and keeps it in memory only for as long as it has copies.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { HAS_SHARDS } from '#shards'
@@ -105,7 +104,9 @@ export class RoomEnding {
           effects.dropAfter(save?.ticks.reverted)
           return handover.forSave()
         },
+        awaitTurn: (send) => handover.awaitTurn(send),
         saved: () => handover.saved(),
+        cancel: () => handover.cancel(),
       })
     this.advance()
   }
@@ -251,10 +252,9 @@ export class RoomEnding {
     const { effects, lastSave } = this.#parts
     if (this.state === 'over' && effects.size === 0) this.#stopPolling()
     if (this.state === 'committing' || this.state === 'over') return
-    const isBusy = this.hasDurableWork
-    if (!isBusy || (this.#ageMs >= KEEP_MS && !this.needsStandbys)) this.release()
-    if (isBusy && this.#ageMs < MAX_MS) return
-    if (effects.size > 0) return
+    const { hasDurableWork } = this
+    if (!hasDurableWork || (this.#ageMs >= KEEP_MS && !this.needsStandbys)) this.release()
+    if (effects.size > 0 || (hasDurableWork && this.#ageMs < MAX_MS)) return
     this.#leave()
     lastSave?.copiesLeft('deleted')
     this.#finished()
