@@ -28,6 +28,17 @@ describe('the features of the simulated game', () => {
     expect(replayCommand(settingsOf(1, choice))).toMatch(/--features teams --versions --saves$/)
   })
 
+  it('are each forced in turn by --each-feature, once with `versions`', () => {
+    const all = [...FEATURES, 'saved-seats']
+    const runs = Array.from({ length: 2 * all.length }, (_, seed) =>
+      settingsOf(seed, { ...anything, forcesEach: true }),
+    )
+    for (const [seed, { features }] of runs.entries()) {
+      expect(features).toContain(all[seed % all.length])
+      if (seed < all.length) expect(features).toContain('versions')
+    }
+  })
+
   it('are cut down by --bank to those that concern gold, and have the bank only with saves', () => {
     expect(featuresOf(1, { hasBank: true })).toEqual([
       'saves',

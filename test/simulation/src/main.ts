@@ -245,6 +245,7 @@ async function main(): Promise<void> {
       versions: { type: 'boolean', default: false },
       saves: { type: 'boolean', default: false },
       bank: { type: 'boolean', default: false },
+      'each-feature': { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
@@ -265,6 +266,7 @@ async function main(): Promise<void> {
     hasVersions: values.versions,
     hasSaves: values.saves,
     hasBank: values.bank,
+    forcesEach: values['each-feature'],
   }
   const seed = numberOf('seed', values.seed, 0, 0xffff_ffff) ?? 1
   const runs = numberOf('runs', values.runs, 1, MAX_RUNS)

@@ -17,7 +17,7 @@ async function listPrototype(): Promise<{ push(...items: unknown[]): boolean }> 
   const game = defineGame({ id: 'list', input: {}, entities: { one: { fields: { items: list(int(0, 1), 1) } } } })
   const match = testMatch(game, {})
   await match.join()
-  return Object.getPrototypeOf(match.room.spawn('one').items)
+  return Object.getPrototypeOf(match.room.call(() => match.room.spawn('one')).items)
 }
 
 const SMALL = { shards: 3, withinSeeds: 20 } as const

@@ -4,7 +4,7 @@
  */
 import type { FaultName } from './fault-names.ts'
 import { FAULTS } from './fault-names.ts'
-import { type FeatureChoice, featuresOf } from './game/feature-names.ts'
+import { type FeatureChoice, featuresOf, featuresWithForced } from './game/feature-names.ts'
 import type { RunSettings } from './run.ts'
 
 export interface Choice extends FeatureChoice {
@@ -13,6 +13,8 @@ export interface Choice extends FeatureChoice {
   readonly faults: readonly FaultName[]
   readonly hasAuthority?: boolean
   readonly hasMemoryLimit?: boolean
+  /** Forces each feature in turn, so that a few hundred seeds have even the rare ones often. */
+  readonly forcesEach?: boolean
 }
 
 const SHARDS = [3, 4, 5, 6, 7]
@@ -27,7 +29,8 @@ const FEW_SHARDS = [3, 3, 3, 4, 3, 3, 5]
 const LONG = { every: 23, minutes: 2.6 } as const
 
 /** Without options a cluster has three to seven shards, depending on the seed. With an authority, it mostly has two. */
-export function settingsOf(seed: number, { shards, minutes, ...choice }: Choice): RunSettings {
+export function settingsOf(seed: number, { shards, minutes, forcesEach, ...given }: Choice): RunSettings {
+  const choice = forcesEach === true ? { ...given, features: featuresWithForced(seed, given) } : given
   if (choice.isSingle === true) return { seed, shards: 1, minutes: minutes ?? MINUTES, ...choice }
   if (choice.machines !== undefined)
     return {

@@ -71,6 +71,8 @@ const OF_BANK: Readonly<Record<'always' | 'bySeed', readonly FeatureName[]>> = {
   ],
 }
 
+const NEED_SAVES: readonly FeatureName[] = ['bank', 'growth', 'deliveries', 'routes']
+
 export interface FeatureChoice {
   /** If left out, the seed chooses. */
   readonly features?: readonly FeatureName[] | undefined
@@ -97,8 +99,17 @@ export function featuresOf(seed: number, choice: FeatureChoice): FeatureName[] {
   if (hasBank) for (const name of OF_BANK.always) chosen.add(name)
   if (isSingle === true || machines !== undefined) chosen.delete('shared-disk')
   if (chosen.has('saves')) chosen.delete('saved-seats')
-  else for (const name of ['bank', 'growth', 'deliveries', 'routes'] as const) chosen.delete(name)
+  else for (const name of NEED_SAVES) chosen.delete(name)
   return ALL_FEATURES.filter((name) => chosen.has(name))
+}
+
+/** The seed's own features, and the one whose turn it is. In every other round, that also meets `versions`. */
+export function featuresWithForced(seed: number, choice: FeatureChoice): FeatureName[] {
+  const turns: readonly FeatureName[] = [...FEATURES, 'saved-seats']
+  const forced = turns[seed % turns.length] ?? 'saves'
+  const features = [...featuresOf(seed, choice).filter((name) => name !== 'saves' || forced !== 'saved-seats'), forced]
+  const hasVersions = Math.floor(seed / turns.length) % 2 === 0 || choice.hasVersions
+  return featuresOf(seed, { ...choice, features, hasVersions, hasSaves: NEED_SAVES.includes(forced) })
 }
 
 /** Whether the shards of a cluster with these features have `keepMatches`, standbys and a disk each. */

@@ -53,7 +53,7 @@ export const routes: MakeFeature = (stage) => {
     const players = [...room.players.values()]
     const player = players[number % players.length]
     if (player === undefined) return undefined
-    characterOf(machine.build).change(player, append('stamps', number))
+    characterOf(machine.process?.played.build).change(player, append('stamps', number))
     room.effect('announce', number)
     if (random.next() < SHARES.throws) throw BUG
     return String(player.identity)
@@ -105,7 +105,7 @@ export const routes: MakeFeature = (stage) => {
   }
 
   return {
-    rules: ({ machine }) => ({
+    rules: ({ machine: { build } }) => ({
       effects: {
         announce({ id, data }) {
           if (!wasSaved(Number(data))) stage.accuse('effect of an unsaved tick', `${id}, of stamp ${data}`)
@@ -115,7 +115,7 @@ export const routes: MakeFeature = (stage) => {
       answers: {
         receipt(_room, { id, player, data }) {
           if (player === undefined) return stage.accuse('delivery threw', `${id} has no player`)
-          characterOf(machine.build).change(player, append('receipts', Number(data)))
+          characterOf(build).change(player, append('receipts', Number(data)))
         },
       },
     }),
