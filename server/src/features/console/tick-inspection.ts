@@ -104,7 +104,7 @@ function cell({ base, rows }: CompiledEntity, ints: Int32Array, column: number, 
   return ints[base + column * rows + row] ?? 0
 }
 
-/** Between two ticks, `async` rules may have despawned entities that still have their rows. */
+/** Between two ticks, `room.call` may have despawned entities that still have their rows. */
 function liveRows(type: CompiledEntity, ints: Int32Array): number[] {
   const rows: number[] = []
   for (let row = 0; row < (ints[HEADER_COUNTS + type.index] ?? 0); row++)

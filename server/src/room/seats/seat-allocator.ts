@@ -1,7 +1,4 @@
-/**
- * Chooses the seats of newcomers. Some seats are reserved for tickets or travellers. Seats for whose last player
- * `async` functions of the rules still run are given away last, because these functions may change what belongs to the seat.
- */
+/** Chooses the seats of newcomers. Some seats are reserved for tickets or travellers. */
 import { NetError } from '@tickmesh/shared'
 import { isLocked, type SeatedMatch } from '../api/room-listing.ts'
 import { personOf } from '../players/joiner.ts'

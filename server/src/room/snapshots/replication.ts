@@ -166,7 +166,7 @@ export class Replication {
   }
 
   /**
-   * Interest management finds entities in the world itself, which `async` rules may change between two ticks. So call this
+   * Interest management finds entities in the world itself, which `room.call` may change between two ticks. So call this
    * at the end of a tick whose packets may be sent later.
    */
   prepare(tick: number): void {

@@ -69,10 +69,10 @@ export const operator: MakeFeature = (stage) => {
   later(EDIT_MS, () => look(database.census.accounts))
 
   return {
-    rules: ({ machine }) => ({
+    rules: ({ machine: { build } }) => ({
       onCharacterEdit(_room, player, { id, differences }) {
         if (!differences.some(({ path }) => path[0] === 'gifts')) return
-        characterOf(machine.build).change(player, (own) => {
+        characterOf(build).change(player, (own) => {
           Object.assign(own, { noticed: [...((own as Gifted).noticed ?? []), id] })
         })
       },
