@@ -14,14 +14,13 @@ import { crc32 } from './crc32.ts'
 import {
   FORMER_STEP_RULES,
   JOURNAL_MAGIC,
-  JOURNAL_VERSION,
   type JournalHead,
+  READ_VERSIONS,
   RECORD_END,
   RECORD_HEAD,
   RECORD_KEYFRAME,
   RECORD_LEVEL,
   RECORD_TICK,
-  VERSION_WITHOUT_IDLE,
 } from './format.ts'
 import { isSchemaOf } from './former-rules/former-schema.ts'
 import { JournalError } from './journal-error.ts'
@@ -197,8 +196,8 @@ function checkMagic(bytes: Uint8Array, written: number): void {
       remedy: 'Copy the file again, or use another recording.',
     })
   const version = versionOf(bytes)
-  if (version === 1 || version === VERSION_WITHOUT_IDLE || version === JOURNAL_VERSION) return
-  const problem = `the journal has format ${version}, but this program reads formats 1, 2 and ${JOURNAL_VERSION}.`
+  if (READ_VERSIONS.includes(version)) return
+  const problem = `the journal has format ${version}, but this program reads formats ${READ_VERSIONS.join(', ')}.`
   throw new JournalError('version', problem, { offset: JOURNAL_MAGIC.length })
 }
 

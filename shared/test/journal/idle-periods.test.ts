@@ -67,9 +67,9 @@ describe('a journal of a room that rests', () => {
     expect(() => openJournal(bytes, sparks)).toThrow(expect.objectContaining({ what: 'corrupt' }))
   })
 
-  it('has format 4, and files of format 2 still replay', () => {
-    expect(rested[JOURNAL_MAGIC.length]).toBe(4)
-    const replay = new Replay(openJournal(repacked(recordSim(6, 40), 2), sparks))
+  it.each([2, 4])('has format 8, and files of format %i still replay', (format) => {
+    expect(rested[JOURNAL_MAGIC.length]).toBe(8)
+    const replay = new Replay(openJournal(repacked(recordSim(6, 40), format), sparks))
     while (replay.step());
     expect(replay.tick).toBe(40)
   })
