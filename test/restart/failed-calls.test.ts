@@ -26,7 +26,12 @@ it.each(THROWS)('%s gets one line %s, and a crash file that repeats its throw', 
   await provoke(scene)
   await rig.run(2_000)
   await bob.ask('ping')
-  const line = { event, room: 'main', message: expect.stringContaining(`${name} threw an error, and was undone.`) }
+  const line = {
+    event,
+    room: 'main',
+    call: name.split(' ').at(-1),
+    message: expect.stringContaining(`${name} threw an error, and was undone.`),
+  }
   expect(errors()).toMatchObject([line])
   expect([room() === before, files.length, host().counts.roomFailures > 0]).toEqual([true, 1, true])
 

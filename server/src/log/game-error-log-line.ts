@@ -17,7 +17,7 @@ export function failureLine(
   event: string,
   problem: string,
   thrown: unknown,
-  where: { room?: string; player?: string },
+  where: Pick<LogLine, 'room' | 'player' | 'call'>,
 ): LogLine {
   const error = errorOf(thrown)
   const message = `${problem}: ${error.message}`

@@ -10,6 +10,8 @@ export interface LogLine {
   readonly code?: string
   readonly room?: string
   readonly player?: string
+  /** The game's function that has thrown an error, such as `rules.onTick` or `entities.hero.step`. */
+  readonly call?: string
   /** How many more log lines with the same event and code were suppressed. */
   readonly heldBack?: number
   /** The WebSocket implementation. Only in the line `listening`. */

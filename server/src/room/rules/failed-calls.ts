@@ -69,8 +69,9 @@ export class FailedCalls {
     const note = this.#noteOfRepeats(call, kind.event === ANSWER_FAILED ? outcome : call.player)
     if (note !== undefined) {
       const undone = kind === VIEW ? 'nothing was sent' : 'was undone'
-      const problem = `${kind === STEP ? "the game's " : 'rules.'}${name} threw an error, and ${undone}. ${outcome ?? kind.outcome}${note} Fix the function. The cause`
-      log(failureLine(kind.event, problem, error, where))
+      const path = kind === STEP ? name : `rules.${name}`
+      const problem = `${kind === STEP ? "the game's " : ''}${path} threw an error, and ${undone}. ${outcome ?? kind.outcome}${note} Fix the function. The cause`
+      log(failureLine(kind.event, problem, error, { ...where, call: path }))
     }
     onThrow?.(call)
   }

@@ -12,7 +12,8 @@ const WARNINGS: Readonly<Record<string, { readonly code: string }>> = {
   'team-not-shared': { code: 'IGNORED_VALUE' },
 }
 
-export function addLoggedProblem({ event, message, stack, error }: LogLine, problemCollector: ProblemCollector): void {
+export function addLoggedProblem(line: LogLine, problemCollector: ProblemCollector): void {
+  const { event, message, stack, error, call } = line
   const type = /"(\w+)"/.exec(message)?.[1]
   if (event === 'hidden-read' || event === 'hidden-guess')
     return problemCollector.add({
@@ -39,7 +40,6 @@ export function addLoggedProblem({ event, message, stack, error }: LogLine, prob
       remedy: 'Let it use only its arguments, and constants. Keep what changes in fields of the entity.',
     })
   if (stack === undefined || problemCollector.thrown.has(Object(error))) return
-  const [, call] = /^(?:the game's )?(\S+) threw an error, and was undone/.exec(message) ?? []
   // The server fails some calls after their function has returned. If the stack lacks the game's line, `call` finds it.
   if (call !== undefined && error !== undefined)
     return problemCollector.threw(call, error, { level: 'error', remedy: '' })
@@ -48,7 +48,7 @@ export function addLoggedProblem({ event, message, stack, error }: LogLine, prob
   problemCollector.add({
     level: 'error',
     code,
-    where: call ?? (isBeforeSteps ? 'rules' : PLACES[event]) ?? 'match',
+    where: (isBeforeSteps ? 'rules' : PLACES[event]) ?? 'match',
     message: text,
     remedy: '',
     stack,
