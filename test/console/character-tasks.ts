@@ -1,9 +1,12 @@
-/** An operator changes the character of a player who is online, and goes back. Only `quest` has characters. */
+/** An operator changes the character of a player who is online, goes back, and drops deliveries. Only `quest` has characters. */
 
 import type { ShapeOf } from 'tickmesh'
 import type { Room } from 'tickmesh/client'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { game } from '../../examples/starters/quest/src/game.ts'
+import { visitStore } from '../../server/src/database/open-store.ts'
+import { idOfDelivery } from '../../server/src/features/deliveries/delivery-ids.ts'
+import { askerOf } from '../stores/store-suite.ts'
 import type { ConsoleRig } from './rig.ts'
 
 /** This includes the start of a command, which first compiles the game. */
@@ -40,6 +43,18 @@ export function characterTasks(rig: ConsoleRig): void {
     await dialog.getByRole('button', { name: 'Change' }).click()
     await playsOnWith(({ gold }) => gold === 100)
 
+    // No saved field checks this property.
+    const changes = [{ path: 'title', to: 'Sir' }]
+    await rig.call('character.change', { account, character: 'main', id: 'title', changes })
+    await page.locator('#character tr', { hasText: 'title' }).getByRole('button').click()
+    await page.locator('#edit-mode').selectOption('set as JSON')
+    await page.getByPlaceholder('JSON').fill('7')
+    await page.getByRole('button', { name: 'Preview' }).click()
+    await dialog.getByText('Is this a typo? title has a string so far, and would get a number.').waitFor()
+    await dialog.getByRole('button', { name: 'Change anyway' }).waitFor()
+    await rig.shoot(page, 'unusual-value')
+    await dialog.getByRole('button', { name: 'Cancel' }).click()
+
     const command = rig.project.run('account', 'change', account, 'bag', '--add={"item":"potion","count":1}')
     expect(await command.exited, command.text()).toBe(0)
     await page.locator('#saves').getByText('bag: add {"item":"potion","count":1}').waitFor()
@@ -72,5 +87,35 @@ export function characterTasks(rig: ConsoleRig): void {
     await dialog.getByRole('button', { name: 'Restore' }).click()
     await isBackWith(0)
     await page.getByRole('cell', { name: 'goBack' }).waitFor()
+  })
+
+  itWithCharacters('the page and the command list and drop the deliveries of an online player', async () => {
+    await rig.join('waiting', 'Wilma')
+    const find = async () =>
+      (await rig.call<{ found: { account: string }[] }>('account.find', { text: 'Wilma' })).found[0]
+    const { account } = await vi.waitUntil(find, PATIENCE)
+    const store = await visitStore(rig.database)
+    onTestFinished(() => store.close())
+    // The game has no such handler, so they wait.
+    const delivery = { owner: `player:main:${account}`, account, handler: 'coins', data: '500', fingerprint: '' }
+    for (const id of ['order-1', 'order-2'])
+      await askerOf(() => store).ask('addDelivery', { ...delivery, id: idOfDelivery(id) })
+    async function prints(code: number, ...words: string[]): Promise<string> {
+      const command = rig.project.run('account', ...words)
+      expect(await command.exited, command.text()).toBe(code)
+      return command.text()
+    }
+    expect(await prints(0, 'deliveries')).toMatch(/"order-1".*"coins","data":500,"state":"pending".*\n.*"order-2"/)
+    expect(await prints(0, 'drop-delivery', account, 'order-1')).toContain('Dropped.')
+    expect(await prints(1, 'drop-delivery', account, 'order-1')).toContain('no delivery "order-1" waits')
+
+    const page = await rig.open(`players/${encodeURIComponent(account)}`)
+    const drop = page.locator('#deliveries tr', { hasText: 'order-2' }).getByRole('button', { name: 'Drop' })
+    await drop.waitFor()
+    await rig.shoot(page, 'deliveries')
+    await drop.click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Drop' }).click()
+    await page.locator('#report').getByText('Dropped.').waitFor()
+    expect(await prints(0, 'deliveries', account)).toContain('No delivery waits.')
   })
 }

@@ -13,7 +13,7 @@ import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import type { Operation, Store } from '../../server/src/store/store-api.ts'
 import { CHARACTER_VERBS } from '../../tickmesh/src/cli/account-character-commands.ts'
 import { knights, NEW, RICH, store, stored, storedRow } from './knights.ts'
-import { byHand, character, declared, knightsLab, withAnn } from './knights-lab.ts'
+import { byHand, character, declared, type KnightRules, knightsLab, withAnn } from './knights-lab.ts'
 
 const SWORD = { item: 'sword', count: 1 }
 const GIFT = [{ path: 'gold', add: 100 }]
@@ -111,6 +111,43 @@ describe('a change of a character', () => {
     expect((await done(edits.history('ann'))).saves.filter(({ cause }) => cause === 'edit')).toHaveLength(2)
   })
 
+  it('reaches a new player before her first save, within a second', async () => {
+    const { join, change, saved, done, edits, lab } = operatorLab(declared, new MemoryStore(() => 0))
+    const ann = await join('ann')
+    expect(await done(edits.history('ann'))).toMatchObject({ data: NEW, saves: [] })
+    expect((await change(GIFT, { dryRun: true })).differences).toEqual([{ path: ['gold'], from: 10, to: 110 }])
+    expect(storedRow(lab.database, 'ann')?.data ?? null).toBeNull()
+    const changed = edits.change('ann', GIFT)
+    await lab.run(1_100)
+    expect(ann.knight().gold).toBe(110)
+    await done(changed)
+    expect(saved()).toEqual({ ...NEW, gold: 110 })
+  })
+
+  it('counts once for a new player whose room has crashed before her first save', async () => {
+    const { change, database, saved } = operatorLab(declared, new MemoryStore(() => 0))
+    const ask = (...asked: Parameters<Database['request']>) =>
+      new Promise<{ result?: unknown; ok: boolean }>((resolve) => database.ask(...asked, resolve))
+    const run = String((await ask('openRun', null)).result)
+    await ask('take', { run, key: 'player:main:ann', account: 'ann' })
+    await expect(change(GIFT, { id: 'a' })).rejects.toThrow('the change is stored')
+    await ask('endRun', { run, save: '' })
+    for (const _attempt of [1, 2]) expect((await change(GIFT, { id: 'a' })).isRepeated).toBe(true)
+    expect(saved()).toEqual({ ...NEW, gold: 110 })
+  })
+
+  it('fits the character as an online player has it now, and not as it was last saved', async () => {
+    const { room, join, change, saved } = operatorLab()
+    const ann = await join('ann')
+    room().call(() => Object.assign(ann.knight(), { gold: 600, bag: [SWORD], isNoble: true }))
+    await change([
+      { path: 'gold', add: -500 },
+      { path: 'bag', remove: SWORD },
+      { path: 'isNoble', from: true, to: false },
+    ])
+    expect(saved()).toMatchObject({ gold: 100, bag: [], isNoble: false })
+  })
+
   it('stays in the history as the operator made it, whatever the player does next', async () => {
     const { join, change, done, edits, room } = operatorLab()
     const ann = await join('ann')
@@ -124,10 +161,12 @@ describe('a change of a character', () => {
     ])
   })
 
-  it('applies at once, although the rules have read the character', async () => {
-    const { join, change, saved } = operatorLab()
+  it('applies at once, although `onJoin` and later calls have read the character', async () => {
+    const onJoin: KnightRules['onJoin'] = (room, player) =>
+      room.spawn('knight', { owner: player.seat, hp: character.of(player).gold })
+    const { join, change, saved, room } = operatorLab({ ...declared, savedFields: { knight: ['gold'] }, onJoin })
     const ann = await join('ann')
-    character.of(ann.player as never)
+    room().call(() => character.of(ann.player as never))
     await change([...GIFT, { path: 'bag', add: SWORD }, { path: 'home.x', add: 1 }])
     expect([ann.closed, ann.knight().gold, saved().home.x]).toEqual([[], 110, NEW.home.x + 1])
   })
@@ -208,9 +247,9 @@ describe('a change of a character', () => {
     expect([ann.closed, saved().gold]).toEqual([[], 110])
   })
 
-  it('is refused with the cause if the game would refuse the data, and its player plays on', async () => {
-    const { join, change, saved, lab } = operatorLab()
-    const ann = await join('ann')
+  it.each(['online', 'offline'])('is refused with the cause if the game would refuse the data (%s)', async (where) => {
+    const { join, change, saved, lab, done, edits } = operatorLab()
+    const ann = where === 'online' ? await join('ann') : undefined
     const refused: [unknown, string][] = [
       [{ path: 'gold', add: 5_000 }, 'knight.gold cannot hold 5010, which is outside of 0 to 5000'],
       [{ path: 'gold', from: 10 }, 'cannot hold a missing value'],
@@ -218,6 +257,8 @@ describe('a change of a character', () => {
       [{ path: 'name', from: '', to: 'Bartholomew' }, 'holds at most 8 letters'],
       [{ path: 'notes', to: 'x'.repeat(70_000) }, 'TOO_LARGE'],
       [{ path: 'notes', to: Number.NaN }, 'cannot be saved'],
+      [{ path: 'notes', to: [new Map()] }, 'cannot be saved'],
+      [{ path: 'notes', from: Number.NaN, to: 1 }, 'cannot be saved'],
       [{ path: 'tickmesh:removed', to: ['gold'] }, 'reserved'],
       [{ path: 'bag.0.count', add: 1 }, 'Add or remove an item'],
       [{ path: '__proto__.gold', to: 1 }, '__proto__ is nothing'],
@@ -230,7 +271,7 @@ describe('a change of a character', () => {
     ]
     for (const [one, cause] of refused) await expect(change([one as never]), cause).rejects.toThrow(cause)
     await lab.run(1_500)
-    expect([ann.closed, saved()]).toEqual([[], NEW])
+    expect([ann?.closed ?? [], saved(), await done(edits.deliveries())]).toEqual([[], NEW, []])
   })
 
   it('takes an unusual value, of which only a dry run warns, and needs an account that has this character', async () => {
@@ -377,6 +418,14 @@ describe("an operator's drop", () => {
     await lab.run(11_000)
     expect([saved().gold, await done(edits.deliveries())]).toEqual([15, []])
     expect(record).toEqual([{ by: 'olga', action: 'dropDelivery', account: 'ann', detail: 'gift a' }])
+  })
+
+  it('leaves an account that has never played without a character', async () => {
+    const { send, done, edits } = operatorLab({ ...declared, answers: { gift() {} } }, new MemoryStore(() => 0))
+    await send('a')
+    await done(edits.dropDelivery('ann', 'a'))
+    expect(await done(edits.deliveries())).toEqual([])
+    await expect(done(edits.history('ann'))).rejects.toThrow('has no saved character')
   })
 
   it('is refused if the room has applied the delivery, but not saved it yet', async () => {

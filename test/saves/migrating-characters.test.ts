@@ -126,15 +126,17 @@ it('a game that has copied by hand declares its fields and migrates in one deplo
 })
 
 it.each(['move', 'kill', 'restart'] as const)(
-  'a match whose `onJoin` reads the character and spawns an entity survives a %s with a migration',
+  'a match whose `onJoin` reads and changes the character and spawns an entity survives a %s with a migration',
   async (way) => {
-    const onJoin: KnightRules['onJoin'] = (room, player) =>
+    const onJoin: KnightRules['onJoin'] = (room, player) => {
+      character.change(player, (own) => own.home.x++)
       room.spawn('knight', { owner: player.seat, hp: character.of(player).gold / 20 })
+    }
     const { yard, knight, saved } = await release({ character, onJoin }, { character: tenth })
     yard.room.call(() => knight().hp++)
     yard.rig.run(200)
     yard[way]()
-    expect([knight().hp, saved()]).toEqual([51, { ...RICH, gold: 100 }])
+    expect([knight().hp, saved()]).toEqual([51, { ...RICH, gold: 100, home: { x: 4, y: 4 } }])
   },
 )
 

@@ -93,7 +93,9 @@ it('a kept match of 0.9.0 saves the deliveries that it has settled, and reads th
   const [handled, applied, refused] = [idOfDelivery('a'), idOfEdit(owner, 'b'), idOfEdit(owner, 'c')]
   const copy = new ReplicaStateTables()
   const notes = [note(handled, 'handled', null), note(applied, 'failed', APPLIED), note(refused, 'failed', REFUSED)]
-  expect(copy.apply([...notes, note(idOfDelivery('d'), 'stored', '{"delivery":"d"}')])).toBe(true)
+  // A shard of 0.8.0 parks a delivery whose handler has thrown.
+  const parked = [...note(idOfDelivery('e'), 'failed', '{"delivery":"e"}'), true] as const
+  expect(copy.apply([...notes, note(idOfDelivery('d'), 'stored', '{"delivery":"d"}'), parked])).toBe(true)
   const [effects, deliveries] = [new OwnedEffects(), new SettledDeliveries()]
   for (const rows of [effects, deliveries]) rows.inherit(copy, () => true)
   expect(effects.size).toBe(0)

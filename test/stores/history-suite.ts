@@ -28,12 +28,21 @@ export function historySuite(store: () => Store, pass?: (ms: number) => Promise<
     await visit('una', [{ data: 'a' }, { data: 'b' }, { data: 'c' }])
     expect(await historyOf('una')).toEqual({
       now: { version: 0, data: 'c' },
+      isHeld: false,
       states: [{ serial: 1, cause: 'save', atMs: expect.any(Number), version: 0, data: 'a', edit: '' }],
     })
     expect((await ask('earlierStates', { from: 'player:main:una', limit: 1 }))[0]?.key).not.toBe('player:main:una')
     await ask('deleteAccount', { account: 'una' })
     await visit('una', [{ data: 'new' }])
     expect(await statesOf('una')).toEqual([])
+  })
+
+  it('a row without data has a history only while a room holds it', async () => {
+    const { run, hold } = await room()
+    await hold('uma')
+    expect(await historyOf('uma')).toEqual({ now: { version: 0, data: null }, isHeld: true, states: [] })
+    await ask('endRun', { run, save: '' })
+    expect(await historyOf('uma')).toBeNull()
   })
 
   it('the 20 newest edits keep their states and ids, and crowd out neither a conversion nor a save', async () => {

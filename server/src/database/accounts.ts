@@ -168,12 +168,7 @@ async function deleteAccount(parts: AccountContext, by: string, account: string)
 }
 
 async function pendingEffectsOf(database: Requests, account: string) {
-  // Tables that are not migrated may have no outbox.
-  const unlessUnmigrated = (error: unknown) =>
-    error instanceof NetError && error.code === 'BAD_STATE' ? [] : Promise.reject(error)
-  const entries = await database
-    .request('listEffects', { account, skip: 0, limit: MAX_EFFECTS })
-    .catch(unlessUnmigrated)
+  const entries = await database.request('listEffects', { account, skip: 0, limit: MAX_EFFECTS })
   return entries.flatMap(({ id, name, data, state }) =>
     state === 'answered' ? [] : { id, name, data: parseJson(data) },
   )

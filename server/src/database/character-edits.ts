@@ -5,21 +5,27 @@
 import { NetError } from '@tickmesh/shared'
 import { checkOptions, describeField, type NamedField } from '@tickmesh/shared/internal'
 import { characterKey, FIT_REMEDY, nameOf } from '../features/characters/character-data.ts'
-import { CharacterValidator, type Edited } from '../features/characters/character-validator.ts'
-import { type CharacterChange, changeText, differences } from '../features/deliveries/admin-character-edits.ts'
+import { CharacterValidator } from '../features/characters/character-validator.ts'
+import {
+  type CharacterChange,
+  changeText,
+  checkedChanges,
+  differences,
+  pathOf,
+} from '../features/deliveries/admin-character-edits.ts'
 import { addDelivery } from '../features/deliveries/deliver.ts'
 import { idOfEdit } from '../features/deliveries/delivery-ids.ts'
 import { outcomeOf, packEdit } from '../features/deliveries/pending-edit.ts'
 import type { AuditLogEntry } from '../store/admin-api.ts'
 import type { AuditLog } from '../store/audit-log.ts'
-import type { History } from '../store/store-api.ts'
+import type { Content, History } from '../store/store-api.ts'
 import { type AccountContext, checked, readAuditLog } from './account-context.ts'
 import { rewriteRows } from './admin-save-edits.ts'
 import { awaitDelivery, isUnsettled } from './await-delivery.ts'
 import { withPendingEdits } from './offline-edits.ts'
 
 export interface CharacterHistory {
-  /** The last save, after the game's migrations. */
+  /** The last save, after the game's migrations. For a new player who is online, it is `initial` until the first save. */
   readonly data: unknown
   /** Why the game cannot load it, if that is so. */
   readonly problem?: string
@@ -81,7 +87,8 @@ type Parts = Pick<AccountContext, 'database' | 'timer' | 'games' | 'onScores' | 
 }
 
 type Operator = Parts & { readonly by: string }
-type MakeEdit = (kind: CharacterValidator, history: History) => Edited
+type Stored = History & { readonly now: Content }
+type MakeEdit<Result> = (kind: CharacterValidator, stored: Stored) => Result
 
 const DROPPED = { code: 'BAD_STATE', text: 'an operator has dropped the change.' } as const
 /** Between saves of this length, ticks may run. */
@@ -96,7 +103,7 @@ export function characterEdits(context: Parts, by: string): CharacterEdits {
     async history(account, options = {}) {
       checkOptions('accounts.history', options)
       const { kind, read } = await find(parts, account, options.character)
-      const { now, states } = await read()
+      const { now, states } = (await read()) ?? noCharacter(account)
       const [present, saves] = [kind.read(now), [] as CharacterHistory['saves'][number][]]
       const entries = states.some(({ edit }) => edit !== '') ? await readAuditLog(parts.database, { account }) : []
       let newer = present.data
@@ -141,37 +148,46 @@ function forOperator(error: unknown): never {
 async function find({ database, games }: Parts, account: string, name: string | undefined) {
   const kind = new CharacterValidator(await games(), name)
   const key = characterKey(kind.definition, checked(account)) ?? ''
-  const read = async (): Promise<History> => {
+  const read = async (): Promise<Stored | undefined> => {
     const history = await database.request('history', { key })
-    if (history !== null) return history
-    throw new NetError(
-      'BAD_ARGUMENT',
-      `"${account}" has no saved character.`,
-      'Give the id of an account, not a name. For a new player, try again after its first save.',
-    )
+    return history === null ? undefined : { ...history, now: kind.contentOf(history.now) }
   }
   return { kind, key, read }
 }
 
+function noCharacter(account: string): never {
+  throw new NetError(
+    'BAD_ARGUMENT',
+    `"${account}" has no saved character.`,
+    'Give the id of an account, not a name. For an account that has never played, use a delivery.',
+  )
+}
+
 /** Finds the character, and checks the request against its last save. `preview` is undefined if the id is used. */
-async function begin(parts: Operator, action: string, account: string, options: EditOptions, make: MakeEdit) {
+async function begin<Preview>(
+  parts: Operator,
+  action: string,
+  account: string,
+  options: EditOptions,
+  make: MakeEdit<Preview>,
+) {
   const { database, record, by } = parts
   const { character, id = crypto.randomUUID() } = options
   checked(id, 'id')
   const { kind, key, read } = await find(parts, account, character)
   const row = { id: idOfEdit(key, id), owner: key }
   let isKept = false
-  async function look(): Promise<Edited | undefined> {
+  async function look(): Promise<Preview | undefined> {
     const history = await read()
     // Releases up to 0.8.0 kept ids only in the history.
-    isKept = history.states.some((state) => state.edit === id)
+    isKept = history?.states.some((state) => state.edit === id) === true
     if (isKept) return undefined
     // Read after the character, so a change that the character has already is known here.
     const { state } = await database.request('deliveryStatus', row)
-    return state === 'unknown' ? make(kind, history) : undefined
+    return state === 'unknown' ? make(kind, history ?? noCharacter(account)) : undefined
   }
   function note(outcome: string, changed: readonly CharacterChange[]) {
-    const names = new Set(changed.map(({ path }) => path[0]))
+    const names = new Set(changed.map((one) => pathOf(one)[0]))
     const entry = { by, action, account, detail: `${outcome}id ${id}: ${[...names].join(', ')}` }
     // Only the database gets values, because the log outlasts an erasure. Short ones come first, as the entry may be truncated.
     const values = changed.map(changeText).sort((a, b) => a.length - b.length)
@@ -185,18 +201,21 @@ async function begin(parts: Operator, action: string, account: string, options: 
 async function change(
   parts: Operator,
   account: string,
-  changes: readonly CharacterChange[],
+  given: readonly CharacterChange[],
   options: EditOptions,
 ): Promise<EditResult> {
   const { database } = parts
+  const changes = checkedChanges(given)
   let warnings: readonly string[] = []
-  const make: MakeEdit = (kind, { now, states }) => {
+  const make: MakeEdit<readonly CharacterChange[]> = (kind, { now, states, isHeld }) => {
+    // The room's character is newer than its last save, so only the room can say whether the changes fit.
+    if (isHeld && options.dryRun !== true) return changes
     const edited = kind.change(now, changes)
     if (options.dryRun === true) warnings = kind.warningsOf(now, edited, states.slice(-EXAMPLE_SAVES))
-    return edited
+    return edited.differences
   }
   const { id, kind, row, note, preview, isInHistory } = await begin(parts, 'change', account, options, make)
-  const expected = preview?.differences ?? []
+  const expected = preview ?? []
   if (options.dryRun === true)
     return { differences: expected, isRepeated: preview === undefined, ...(warnings.length > 0 && { warnings }) }
   const data = preview && JSON.stringify(packEdit(id, kind.version, changes))

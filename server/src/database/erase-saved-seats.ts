@@ -61,7 +61,7 @@ async function textOf(database: Requests, state: WorldState): Promise<string> {
 
 async function textOfNewer(database: Requests, { key, serial, data }: WorldState): Promise<string> {
   const now = serial === 0 ? (await database.request('history', { key }))?.now : undefined
-  return now === undefined || now.data === data ? '' : textOf(database, { key, serial, ...now })
+  return !now?.data || now.data === data ? '' : textOf(database, { key, serial, ...now, data: now.data })
 }
 
 async function runInSlices<Done>(timer: TickTimer, work: IncrementalWork<Done>): Promise<Done> {

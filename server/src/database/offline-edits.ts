@@ -3,7 +3,7 @@ import type { CharacterValidator } from '../features/characters/character-valida
 import { appliedEdit, changesOf, refusedEdit, unpackEdit } from '../features/deliveries/pending-edit.ts'
 import type { Requests } from '../store/database.ts'
 import type { SettledDelivery } from '../store/delivery-api.ts'
-import type { Content, Written } from '../store/store-api.ts'
+import type { Written } from '../store/store-api.ts'
 
 const EDITS_PER_SAVE = 32
 
@@ -14,17 +14,16 @@ export async function withPendingEdits(
   key: string,
   now: Written,
   run: string,
-): Promise<(Content & { readonly settled: SettledDelivery[] }) | undefined> {
-  if (now.data === null) return undefined
+): Promise<(Written & { readonly settled: SettledDelivery[] }) | undefined> {
   const request = { run, keys: [key], handlers: [], except: [], limit: EDITS_PER_SAVE }
   const settled: SettledDelivery[] = []
-  let content: Content = { version: now.version, data: now.data }
+  let content: Written = { version: now.version, data: now.data }
   for (const { id, data } of await database.request('readDeliveries', request)) {
     const edit = unpackEdit(data)
     // A newer build has sent the edit, and will apply it.
     if (edit.version > kind.version) continue
     try {
-      const edited = kind.change(content, changesOf(edit, kind.version))
+      const edited = kind.change(kind.contentOf(content), changesOf(edit, kind.version))
       content = { ...edited.content, edit: edit.id }
       settled.push(appliedEdit(id, edited.differences))
     } catch (error) {

@@ -6,6 +6,7 @@ import {
   type HistoryOperations,
   KEPT_SAVES,
   type Score,
+  type Written,
 } from '../store/store-api.ts'
 import { type Transactions, typed } from './transaction.ts'
 
@@ -31,7 +32,7 @@ export const EARLIER_SQL: Transactions<keyof HistoryOperations> = {
     parameters: { key: 'text' },
     isDurable: false,
     steps: [
-      { as: 'rows', sql: 'SELECT version, data FROM tickmesh_saved WHERE key = :key AND data IS NOT NULL' },
+      { as: 'rows', sql: 'SELECT version, data, run FROM tickmesh_saved WHERE key = :key' },
       {
         as: 'states',
         sql: `SELECT serial, cause, at_ms AS "atMs", version, data, COALESCE(edit, '') AS edit
@@ -39,8 +40,9 @@ export const EARLIER_SQL: Transactions<keyof HistoryOperations> = {
       },
     ],
     result({ rows, states }) {
-      const [now] = typed<Content>(rows)
-      return now === undefined ? null : { now, states: typed(states) }
+      const [{ version = 0, data = null, run = null } = {}] = typed<Written & { run: string | null }>(rows)
+      const isHeld = run !== null
+      return data === null && !isHeld ? null : { now: { version, data }, isHeld, states: typed(states) }
     },
   },
   earlierStates: {

@@ -151,16 +151,17 @@ function hideClients({ match, seats }: ServerRoom): void {
   }
 }
 
-/** Lets the room's next tick get the same messages, answers, joins, leaves and inputs. */
+/** Lets the room's next tick get the same messages, answers, deliveries, joins, leaves and inputs. */
 function repeat(
-  { match, seats, parts }: ServerRoom,
-  { players, messages, answers = [], inputs, late, views = [] }: FailedTick,
+  { match, seats, parts, saves }: ServerRoom,
+  { players, messages, answers = [], deliveries = [], inputs, late, views = [] }: FailedTick,
 ): void {
   const before = [...seats.players]
   parts.inbox.repeated = messages.flatMap((message) =>
     before.filter(({ seat }) => seat === message.seat).map((player) => ({ ...message, player })),
   )
   if (parts.answers !== undefined) parts.answers.repeated = [...answers]
+  if (saves?.deliveries !== undefined) saves.deliveries.repeated = [...deliveries]
   for (const player of before) if (!players.some(({ who }) => who.id === player.id)) seats.leave(player, LEFT)
   for (const { seat, who } of players)
     if (!before.some(({ id }) => id === who.id)) seats.admit(STAND_IN, { ...who, wantedSeat: seat })

@@ -11,6 +11,7 @@ import {
   readerOf,
   record,
 } from '@tickmesh/shared/internal'
+import type { TriedDelivery } from '../features/deliveries/room-deliveries.ts'
 import type { CrashReport, FailedTick } from '../host/recovery/crash-report.ts'
 import type { SentView } from '../interest/sent-views.ts'
 import type { LateEntityCopy } from '../room/late-inputs/late-entity-copy.ts'
@@ -20,7 +21,8 @@ import type { HandledAnswer } from '../room/rules/effect-answers.ts'
 import type { LateFailure } from '../room/rules/late-tick-runner.ts'
 import { ANY_DATA, COUNT, NAME, STRING } from '../room/state/state-change-validators.ts'
 
-const VERSION = 1
+/** Version 1 has no edits, and its deliveries are among the `answers`. */
+const VERSION = 2
 const MAX_BYTES = 64 * 1024 * 1024
 const MAX_ITEMS = 1_048_576
 const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 32, maxElements: MAX_ITEMS, maxStringBytes: MAX_BYTES }
@@ -42,6 +44,9 @@ const FAILED_TICK = record<FailedTick>({
   ),
   answers: optional(
     listOf(record<HandledAnswer>({ name: NAME, data: ANY_DATA, answer: STRING, seat: COUNT }), MAX_ITEMS),
+  ),
+  deliveries: optional(
+    listOf(record<TriedDelivery>({ seat: COUNT, id: STRING, handler: optional(NAME), data: STRING }), MAX_ITEMS),
   ),
   inputs: listOf(INTS, MAX_ITEMS),
   late: optional(LATE_FAILURE),
@@ -74,7 +79,7 @@ export function unpackCrash(file: Uint8Array, name: string): CrashReport {
   const version = isRecord(content) ? content.tickmeshCrash : undefined
   if (typeof version === 'number' && version > VERSION)
     throw new NetError('MALFORMED', `${name} is from a later release of Tickmesh.`, "Install the server's release.")
-  const report = version === VERSION ? readReport(content) : undefined
+  const report = version === 1 || version === VERSION ? readReport(content) : undefined
   if (report !== undefined) return report
   const remedy = 'Copy the file that the log line "crash-kept" names, in binary mode.'
   throw new NetError('MALFORMED', `${name} is not a crash file, or is damaged.`, remedy)

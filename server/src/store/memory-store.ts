@@ -275,9 +275,10 @@ export class MemoryStore implements Store {
       })
     },
     history: ({ key }) => {
-      const { version = 0, data = null, earlier = [] } = this.#rows.get(key) ?? {}
+      const { version = 0, data = null, earlier = [], run } = this.#rows.get(key) ?? {}
       const states = earlier.map(({ key: _key, hold, scores, ...state }) => state)
-      return data === null ? null : { now: { version, data }, states }
+      const isHeld = run !== undefined
+      return data === null && !isHeld ? null : { now: { version, data }, isHeld, states }
     },
     earlierStates: ({ from, limit }) =>
       [...this.#rows]

@@ -299,13 +299,16 @@ export interface EarlierState {
 export type EarlierData = Omit<EarlierState, 'serial'> & { readonly data: string }
 
 export interface History {
-  readonly now: Content
+  /** Its `data` is null until the first save. */
+  readonly now: Written
+  /** Whether a save session holds the row, whose room may have newer data. */
+  readonly isHeld: boolean
   /** The oldest comes first. `edit` is that of the content which has replaced the state. */
   readonly states: readonly (Omit<EarlierState, 'key'> & Content & { readonly edit: string })[]
 }
 
 export interface HistoryOperations {
-  /** A row with all its states. Null if nothing was saved in it. */
+  /** A row with all its states. Null if it is free, and nothing was saved in it. */
   history(given: { readonly key: string }): History | null
   /** The states before conversions, of the first `limit` rows that have some, from the key `from` on, by key and serial. */
   earlierStates(given: { readonly from: string; readonly limit: number }): readonly EarlierState[]

@@ -161,7 +161,7 @@ export function unpackCharacter(
   }
 }
 
-/** A wait is no belonging: a version that allows less of it shortens it. */
+/** A version whose timer field has a lower maximum shortens the timer, instead of refusing the character. */
 function shortenedTimers(fields: readonly SavedField[], data: Values): Values {
   const timers = fields.flatMap(({ name, field }) => {
     const [seconds, maxSeconds] = [data[name], field.rawMax * field.step]

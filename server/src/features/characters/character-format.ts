@@ -31,7 +31,7 @@ export function isPlain(value: unknown): value is object {
 }
 
 /** JSON would turn NaN into null, and a Map into `{}`, without a word. A field that is undefined is only left out. */
-function checkJson(value: unknown, path: (string | number)[]): void {
+export function checkJson(value: unknown, path: (string | number)[]): void {
   if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return
   if (path.length > MAX_DEPTH) {
     const problem = `the character's ${path[0]} is more than ${MAX_DEPTH} levels deep.`

@@ -1,7 +1,7 @@
 /** Loads a stored character for an operator, and checks what the operator makes of it, with the code of joins and of `change`. */
 
 import { NetError } from '@tickmesh/shared'
-import type { Content } from '../../store/store-api.ts'
+import type { Content, Written } from '../../store/store-api.ts'
 import { type CharacterChange, differences, withChanges } from '../deliveries/admin-character-edits.ts'
 import { unusualValuesOf } from '../deliveries/unusual-values.ts'
 import {
@@ -47,6 +47,11 @@ export class CharacterValidator {
 
   get version(): number {
     return this.definition.migrations?.length ?? 0
+  }
+
+  /** A row without data is a new player's. `initial` fills all that its character lacks. */
+  contentOf({ version, data }: Written): Content {
+    return data === null ? { version: this.version, data: '{}' } : { version, data }
   }
 
   /** The data in today's format. What the game cannot load is given as it is stored, with the cause. */

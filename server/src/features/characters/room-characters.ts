@@ -10,7 +10,6 @@ import { DraftTree } from '../../room/drafts/draft-tree.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import type { HookRunner } from '../../room/rules/hook-runner.ts'
 import type { SavedRow } from '../../room/state/save-session-state.ts'
 import { accountOf } from '../../store/account.ts'
 import { hasScores } from '../../store/leaderboard-cache.ts'
@@ -36,7 +35,6 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly room: string
   readonly development: boolean
   readonly match: Match
-  readonly hooks: Pick<HookRunner, 'lateCalls' | 'rules'>
   readonly fields: readonly SavedField[]
   readonly loads: SaveRowLoader
   readonly owned: OwnedEffects
@@ -62,7 +60,7 @@ const NOT_LOADED: CloseReason = { code: 'ROOM_LOST', message: 'The game saves it
 export class RoomCharacters implements CharacterAccess, RoomFeature {
   readonly definition: Definition
   /** Undefined if the rules have no saved fields. */
-  readonly belongings: SavedFieldSync | undefined
+  readonly fieldSync: SavedFieldSync | undefined
   readonly #parts: CharacterParts & SlotParts
   /** Maps the rules' `player` object to its character. An `async` `onLeave` can still read it after the player has left. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
@@ -76,9 +74,9 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const { match, fields, log } = parts
     this.definition = definition
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
-    this.belongings = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
+    this.fieldSync = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
     match.sim.world.onFieldWrite = (entity, place) => {
-      if (this.belongings?.writing(entity as View, place) === true) this.#bySeat[(entity as View).owner]?.noteChange()
+      if (this.fieldSync?.writing(entity as View, place) === true) this.#bySeat[(entity as View).owner]?.noteChange()
     }
   }
 
@@ -102,11 +100,10 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (this.keyOf(identity) === undefined) throw new NetError(NO_ACCOUNT.code, NO_ACCOUNT.message, '')
   }
 
-  /** Removes the players of this account. Returns whether there was such a player. */
-  replace(key: string | undefined, reason = REPLACED): boolean {
-    const earlier = [this.#holders, this.#waiting].flatMap((players) => players.get(key ?? '') ?? [])
-    for (const player of earlier) this.#parts.dismiss(player, reason)
-    return earlier.length > 0
+  /** Removes the players of this account. */
+  replace(key: string, reason = REPLACED): void {
+    for (const player of [this.#holders.get(key), this.#waiting.get(key)])
+      if (player !== undefined) this.#parts.dismiss(player, reason)
   }
 
   admitted(player: ServerPlayer): void {
@@ -169,7 +166,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
 
   beforeJoin({ seat, forRules }: ServerPlayer): void {
     const slot = this.#slots.get(forRules)
-    if (slot !== undefined) this.belongings?.add(seat, slot)
+    if (slot !== undefined) this.fieldSync?.add(seat, slot)
   }
 
   joined({ forRules }: ServerPlayer): void {
@@ -182,7 +179,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (slot !== undefined && this.#bySeat[player.seat] === slot) {
       const { match, run } = this.#parts
       // `onDispose` sees the values of the last tick. But a world that is saved afterwards must have no copy of them.
-      this.belongings?.remove(player.seat, !match.isOver || run.world !== undefined)
+      this.fieldSync?.remove(player.seat, !match.isOver || run.world !== undefined)
       this.#bySeat[player.seat] = undefined
     }
     slot?.leave()
@@ -200,11 +197,11 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
       const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
       if (rows.get(key ?? '')?.isLeft === false) {
         const slot = this.#give(player, key, characters.get(key ?? ''))
-        this.belongings?.add(player.seat, slot)
+        this.fieldSync?.add(player.seat, slot)
       } else if (player.who.isBot && player.leaveReason === undefined) {
         // A copy has no characters of bots, so only their saved fields remain.
         const slot = this.#give(player)
-        this.belongings?.adopt(player.seat, slot)
+        this.fieldSync?.adopt(player.seat, slot)
       } else {
         // This character begins anew, and its player leaves soon. Until then, the entity keeps its values.
         this.#give(player)
@@ -215,15 +212,15 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   beforeSteps(): void {
-    this.belongings?.beforeSteps()
+    this.fieldSync?.beforeSteps()
   }
 
   afterSteps(): void {
-    this.belongings?.afterSteps()
+    this.fieldSync?.afterSteps()
   }
 
   beforeStore(): void {
-    this.belongings?.endTick()
+    this.fieldSync?.endTick()
   }
 
   read(player: object): object {
@@ -261,7 +258,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   #commitEdit(slot: LoadedCharacter, data: CharacterData): void {
     if (!slot.set(data)) return
     slot.noteChange()
-    this.belongings?.write(slot.player.seat)
+    this.fieldSync?.write(slot.player.seat)
   }
 
   #packEdit({ slot, before, tree }: Edit): CharacterData {
@@ -290,7 +287,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   #refreshed(slot: LoadedCharacter): LoadedCharacter {
-    if (!slot.isLeft) this.belongings?.refresh(slot.player.seat)
+    if (!slot.isLeft) this.fieldSync?.refresh(slot.player.seat)
     return slot
   }
 }

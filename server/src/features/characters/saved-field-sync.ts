@@ -53,7 +53,7 @@ export class SavedFieldSync {
       (table) => new SavedFieldStorage(world, this.#transaction, table, seat, this.#fields),
     )
     this.write(seat)
-    for (const holding of this.holdingsOf(seat)) this.#savedFieldTransfers.follow(holding)
+    for (const holding of this.#holdingsOf(seat)) this.#savedFieldTransfers.follow(holding)
   }
 
   /** Like `add`, but the character gets the values of the seat's entities, and not the other way round. */
@@ -70,7 +70,7 @@ export class SavedFieldSync {
   /** The character gets the last values. With `empties`, an entity that stays loses them. */
   remove(seat: number, empties: boolean): void {
     this.refresh(seat)
-    if (empties) for (const holding of this.holdingsOf(seat)) holding.empty(holding.holder)
+    if (empties) for (const holding of this.#holdingsOf(seat)) holding.empty(holding.holder)
     this.#owners[seat] = undefined
     this.#savedFieldTransfers.holdings[seat] = undefined
   }
@@ -82,7 +82,7 @@ export class SavedFieldSync {
     this.#hasChanged(seat)
     this.#changedTicks[seat] = 0
     const values: Record<string, unknown> = {}
-    for (const { holder, fields } of this.holdingsOf(seat))
+    for (const { holder, fields } of this.#holdingsOf(seat))
       for (const { name } of fields) values[name] = savedValueOf(holder, name)
     this.#owners[seat]?.take(values)
   }
@@ -97,7 +97,7 @@ export class SavedFieldSync {
   write(seat: number): void {
     const values = this.#owners[seat]?.value ?? {}
     this.#keepForUndo(seat)
-    for (const { holder, fields } of this.holdingsOf(seat))
+    for (const { holder, fields } of this.#holdingsOf(seat))
       for (const { name } of fields) {
         noteSavedEnd(holder, name, values[name])
         if (!equalPlain(savedValueOf(holder, name), values[name])) Reflect.set(holder, name, values[name])
@@ -132,7 +132,7 @@ export class SavedFieldSync {
 
   /** A copy of the world lacks the detached entities, so the character cannot wait for their values. */
   #refreshDetached(seat: number): void {
-    const holdings = this.holdingsOf(seat)
+    const holdings = this.#holdingsOf(seat)
     for (let n = 0; n < holdings.length; n++) {
       const holding = holdings[n] as SavedFieldStorage
       if (holding.isDetachedNewer) this.refresh(seat)
@@ -142,7 +142,7 @@ export class SavedFieldSync {
 
   #keepForUndo(seat: number): void {
     if (this.#transaction.depth === 0) return
-    for (const holding of this.holdingsOf(seat)) holding.keepForUndo()
+    for (const holding of this.#holdingsOf(seat)) holding.keepForUndo()
     const tick = this.#changedTicks[seat] ?? 0
     this.#transaction.onUndo(() => {
       this.#changedTicks[seat] = tick
@@ -151,19 +151,19 @@ export class SavedFieldSync {
 
   /** Whether the character lacks a value. Unlike `#hasChanged`, this changes nothing. */
   #isChanged(seat: number): boolean {
-    const holdings = this.holdingsOf(seat)
+    const holdings = this.#holdingsOf(seat)
     for (let n = 0; n < holdings.length; n++) if (holdings[n]?.isChanged) return true
     return this.#changedTicks[seat] !== 0
   }
 
   #hasChanged(seat: number): boolean {
-    const holdings = this.holdingsOf(seat)
+    const holdings = this.#holdingsOf(seat)
     let hasChanged = false
     for (let n = 0; n < holdings.length; n++) if (holdings[n]?.hasChanged()) hasChanged = true
     return hasChanged
   }
 
-  holdingsOf(seat: number): readonly SavedFieldStorage[] {
+  #holdingsOf(seat: number): readonly SavedFieldStorage[] {
     return this.#savedFieldTransfers.holdings[seat] ?? NONE
   }
 }

@@ -3,6 +3,7 @@ import { NetError } from '@tickmesh/shared'
 import { equalPlain, isRecord } from '@tickmesh/shared/internal'
 import type { CharacterChange } from '../../room/api/character-edit-api.ts'
 import type { Values } from '../characters/character-data.ts'
+import { checkJson } from '../characters/character-format.ts'
 
 export type { CharacterChange }
 
@@ -15,13 +16,20 @@ export function pathOf({ path }: CharacterChange): readonly string[] {
 
 /** Returns a changed copy. Throws BAD_ARGUMENT, or BAD_STATE if the data is not what a change expects. */
 export function withChanges(data: Values, changes: readonly CharacterChange[]): Values {
+  return checkedChanges(changes).reduce((sofar, change) => changedAt(sofar, change, 0), data)
+}
+
+/** Checks all that does not depend on the character. Returns a copy. Throws BAD_ARGUMENT. */
+export function checkedChanges(changes: readonly CharacterChange[]): CharacterChange[] {
   if (!Array.isArray(changes) || changes.length === 0 || !changes.every(isChange))
     throw new NetError(
       'BAD_ARGUMENT',
       'this is no list of changes.',
       "Give each a `path`, and `add`, `remove`, or `from` and `to`: [{ path: 'gold', add: 100 }].",
     )
-  return changes.reduce((sofar: Values, change) => changedAt(sofar, change, 0), data)
+  for (const change of changes)
+    for (const value of Object.values(change)) if (value !== undefined) checkJson(value, [...pathOf(change)])
+  return JSON.parse(JSON.stringify(changes))
 }
 
 function isChange(change: unknown): boolean {

@@ -7,6 +7,7 @@ import { deliveryNamesOf } from '../../room/api/check-rules.ts'
 import { packDelivery } from '../../room/effects/packed-answer.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
+import type { ServerPlayer } from '../../room/players/player.ts'
 import { BackOff } from '../../room/rules/back-off.ts'
 import { mustNotWaitError } from '../../room/rules/call-errors.ts'
 import type { EffectAnswers } from '../../room/rules/effect-answers.ts'
@@ -25,17 +26,32 @@ export interface RoomDeliveriesParts extends Omit<DeliveryReaderParts, 'handlers
   readonly match: Match
   readonly characters: RoomCharacters
   readonly hooks: HookRunner
+  readonly players: readonly ServerPlayer[]
   readonly answers?: EffectAnswers | undefined
   readonly handle: { wake(): void }
   /** The saved fields of all games that share the character. */
   allFields(): readonly SavedField[]
 }
 
+/** A delivery that a tick has given to the rules, for crash files. An edit has no `handler`. */
+export interface TriedDelivery {
+  readonly seat: number
+  readonly id: string
+  readonly handler?: string | undefined
+  readonly data: string
+}
+
 export class RoomDeliveries implements RoomFeature {
   readonly reader: DeliveryReader
+  /** The deliveries of a crash file. The next tick gives them to the rules. */
+  repeated: TriedDelivery[] = []
   readonly #parts: RoomDeliveriesParts
-  /** The edits whose hook has thrown, by id. */
+  /** The deliveries whose call has thrown, by id. */
   readonly #backOff: BackOff<string>
+  /** The players who have joined in this tick. Their deliveries wait for the next, whose crash file has their characters. */
+  readonly #newcomers = new Set<ServerPlayer>()
+  readonly #tried: TriedDelivery[] = []
+  #triedTick = 0
 
   constructor(parts: RoomDeliveriesParts) {
     const handlers = deliveryNamesOf(parts.hooks.rules)
@@ -48,15 +64,37 @@ export class RoomDeliveries implements RoomFeature {
     return this.reader.inbox.size > 0 ? 'a delivery has arrived' : undefined
   }
 
+  /** What this tick has given to the rules so far, in case it fails. */
+  get ofTick(): TriedDelivery[] {
+    return this.#triedTick === this.#parts.match.tick ? [...this.#tried] : []
+  }
+
+  joined(player: ServerPlayer): void {
+    this.#newcomers.add(player)
+  }
+
   afterRules(): void {
+    if (this.#tried.length > 0) this.#tried.length = 0
+    this.#triedTick = this.#parts.match.tick
+    if (this.repeated.length > 0) this.#repeat()
     // While the save session is in doubt, the database may have given the characters to another room.
     if (this.reader.inbox.size > 0 && this.#parts.run.state === 'open') this.#settleAll()
+    if (this.#newcomers.size > 0) this.#newcomers.clear()
+  }
+
+  #repeat(): void {
+    const { players, characters } = this.#parts
+    for (const delivery of this.repeated.splice(0)) {
+      const player = players.find(({ seat }) => seat === delivery.seat)
+      const slot = player && characters.slotOf(player.forRules)
+      if (slot !== undefined) this.#apply(delivery, slot)
+    }
   }
 
   #settleAll(): void {
     for (const delivery of this.reader.inbox.values()) {
       const { id, owner, slot } = delivery
-      const settled = slot.isLeft ? undefined : this.#apply(delivery)
+      const settled = slot.isLeft ? undefined : this.#settle(delivery)
       if (settled === undefined && !slot.isLeft) continue
       this.reader.inbox.delete(id)
       this.#backOff.forget(id)
@@ -67,22 +105,31 @@ export class RoomDeliveries implements RoomFeature {
   }
 
   /** Returns undefined if the delivery is still pending. */
-  #apply(delivery: ArrivedDelivery): SettledDelivery | undefined {
-    const { id, handler, data, slot, isDropping } = delivery
+  #settle({ id, handler, data, slot, isDropping }: ArrivedDelivery): SettledDelivery | undefined {
+    const { player } = slot
+    const { tick } = this.#parts.match
     if (isDropping === true) return { id, state: 'dropped' }
-    if (!slot.player.seated) return undefined
-    if (handler === null) return this.#applyEdit(delivery)
-    const given = { id, name: handler, data: parseJson(data), answer: packDelivery(senderIdOf(id)) }
-    return this.#parts.answers?.handle(given, slot.player) === true ? { id, state: 'applied' } : undefined
+    if (!player.seated || this.#newcomers.has(player) || this.#backOff.waits(id, tick)) return undefined
+    const settled = this.#apply({ seat: player.seat, id, ...(handler !== null && { handler }), data }, slot)
+    if (settled === undefined) this.#backOff.threw(id, tick)
+    return settled
   }
 
-  #applyEdit({ id, data, slot }: ArrivedDelivery): SettledDelivery | undefined {
-    const { characters, hooks, match, allFields, log } = this.#parts
+  #apply(delivery: TriedDelivery, slot: LoadedCharacter): SettledDelivery | undefined {
+    const { id, handler, data } = delivery
+    this.#tried.push(delivery)
+    if (handler === undefined) return this.#applyEdit(delivery, slot)
+    const given = { id, name: handler, data: parseJson(data), answer: packDelivery(senderIdOf(id)) }
+    return this.#parts.answers?.call(given, slot.player) === true ? { id, state: 'applied' } : undefined
+  }
+
+  #applyEdit({ id, data }: TriedDelivery, slot: LoadedCharacter): SettledDelivery | undefined {
+    const { characters, hooks, allFields, log } = this.#parts
     const { player } = slot
     const edit = unpackEdit(data)
     // A newer build has sent the edit, and will apply it.
-    if (edit.version > slot.data.content.version || this.#backOff.waits(id, match.tick)) return undefined
-    characters.belongings?.refresh(player.seat)
+    if (edit.version > slot.data.content.version) return undefined
+    characters.fieldSync?.refresh(player.seat)
     const before = slot.data
     /** Set once the edit fits. A later error is that of the rules. */
     let applied: SettledDelivery | undefined
@@ -99,7 +146,6 @@ export class RoomDeliveries implements RoomFeature {
       return applied
     } catch (error) {
       if (applied !== undefined) {
-        this.#backOff.threw(id, match.tick)
         const outcome = `The edit ${JSON.stringify(edit.id)} is undone, too, and runs again later.`
         return void hooks.failed('onCharacterEdit', error, player, { outcome })
       }

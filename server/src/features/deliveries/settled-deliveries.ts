@@ -39,8 +39,9 @@ export class SettledDeliveries extends OwnedRows<CharacterDelivery> {
 }
 
 function formerDeliveries(stateTables: Rows): CharacterDelivery[] {
-  return stateTables.rowsOf(OWNED_EFFECTS).flatMap(({ id, owner, game, stage, answer }) => {
-    if (game !== FORMER_DELIVERY_GAME || stage === 'stored') return []
+  return stateTables.rowsOf(OWNED_EFFECTS).flatMap(({ id, owner, game, stage, answer, isParked }) => {
+    // A shard of 0.8.0 has parked a delivery whose handler threw.
+    if (game !== FORMER_DELIVERY_GAME || stage === 'stored' || isParked === true) return []
     const state = outcomeOf(answer).refusal === undefined ? 'applied' : 'refused'
     return { id, owner, state, outcome: answer }
   })

@@ -76,6 +76,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
+  readonly deliveries: RoomDeliveries | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -112,7 +113,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         room: options.id,
         development: options.development,
         match,
-        hooks: parts.hooks,
         fields,
         run,
         loads,
@@ -122,13 +122,13 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         onJoinFailed: options.onJoinFailed,
       })
     const [{ answers }, { characters }] = [parts, this]
-    const deliveries = parts.features.add(characters && new RoomDeliveries({ ...parts, ...session, characters, log }))
+    this.deliveries = parts.features.add(characters && new RoomDeliveries({ ...parts, ...session, characters, log }))
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database })
     run.room = {
       savedFields: rules.savedFields,
-      deliveries: deliveries?.reader,
-      beforeSave: () => this.characters?.belongings?.refreshAll(),
+      deliveries: this.deliveries?.reader,
+      beforeSave: () => this.characters?.fieldSync?.refreshAll(),
       effects: () => parts.effects.handoverTo('outbox'),
       onWanted: (key, isEdit, isErased) => {
         if (key === this.#world?.key && claims?.yields === true) {
@@ -202,7 +202,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   /** Whether a save has a part of the world, where code that throws may leave half a change. */
   get savesFromWorld(): boolean {
-    return this.#world !== undefined || this.characters?.belongings !== undefined
+    return this.#world !== undefined || this.characters?.fieldSync !== undefined
   }
 
   stored(tick: number): void {

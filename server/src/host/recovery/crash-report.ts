@@ -1,5 +1,6 @@
 /** What an author needs to repeat a throw: its last good state, and what its players did in the next tick. */
 
+import type { TriedDelivery } from '../../features/deliveries/room-deliveries.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import { type SentView, sentViewsOf } from '../../interest/sent-views.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
@@ -46,6 +47,7 @@ export interface FailedTick {
   readonly players: readonly { readonly seat: number; readonly who: IdentityNote; readonly row: readonly number[] }[]
   readonly messages: readonly (Omit<AppliedMessage, 'player'> & { readonly seat: number })[]
   readonly answers?: readonly HandledAnswer[] | undefined
+  readonly deliveries?: readonly TriedDelivery[] | undefined
   /** In the order of `INPUT_ARRAYS`. Empty if the tick has failed before its steps. */
   readonly inputs: readonly (readonly number[])[]
   /** Set if late inputs have run in the tick. If a late tick has thrown, `inputs` and the rows are its own. */
@@ -84,7 +86,7 @@ function reportOf(room: string, cause: string, keyframe: Keyframe, identities: C
 }
 
 function failedTickOf(
-  { match: { game, sim, tick }, seats, parts, backup }: ServerRoom,
+  { match: { game, sim, tick }, seats, parts, backup, saves }: ServerRoom,
   identities: CrashIdentities,
 ): FailedTick {
   const players = seats.players
@@ -100,6 +102,7 @@ function failedTickOf(
     players,
     messages: parts.inbox.ofTick.map(({ player, index, values }) => ({ seat: player.seat, index, values })),
     ...(parts.answers && { answers: [...parts.answers.ofTick] }),
+    ...(saves?.deliveries && { deliveries: saves.deliveries.ofTick }),
     inputs: hasInputs ? INPUT_ARRAYS.map((name) => (name ? [...sim.inputs[name]] : [])) : [],
     ...(late && { late }),
     ...(hasInputs && parts.interest && { views: sentViewsOf(parts.interest, seats.players, sim.inputs.stamps) }),

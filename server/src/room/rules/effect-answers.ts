@@ -139,26 +139,34 @@ export class EffectAnswers implements StateOwner {
   }
 
   /** Calls a handler, unless it has thrown lately. Returns false if the answer is not handled, so that it stays due. */
-  handle({ id, name, data, answer }: AnsweredEffect, player: ServerPlayer | undefined): boolean {
-    const { match, hooks } = this.#parts
+  handle(effect: AnsweredEffect, player: ServerPlayer | undefined): boolean {
+    const { match } = this.#parts
+    const { id, name, data, answer } = effect
     if (this.#backOff.waits(id, match.tick) && !match.isOver) return false
     this.ofTick.push({ name, data, answer, seat: player?.seat ?? 0 })
+    const isHandled = this.call(effect, player)
+    if (isHandled) this.#backOff.forget(id)
+    else this.#backOff.threw(id, match.tick)
+    return isHandled
+  }
+
+  /** Returns false if the handler has thrown. */
+  call({ id, name, data, answer }: AnsweredEffect, player: ServerPlayer | undefined): boolean {
+    const { hooks } = this.#parts
     hooks.occasion = { answer: id }
     try {
       const given = { id, data: copyPlain(data), player: player?.forRules, ...unpackAnswer(answer) }
       const result = hooks.transact(player, () => hooks.rules.answers?.[name]?.(hooks.room, given))
       if (result instanceof Promise)
         throw mustNotWaitError(`rules.answers.${name}`, 'Wait in an effect, whose answer then reaches a handler.')
-      this.#backOff.forget(id)
       return true
     } catch (error) {
       const outcome = `It runs again later for the effect ${id}, whose answer is ${cutText(answer, MAX_LOGGED)}.`
       hooks.failed(`answers.${name}`, error, player, { outcome })
+      return false
     } finally {
       hooks.occasion = undefined
     }
-    this.#backOff.threw(id, match.tick)
-    return false
   }
 
   /**
