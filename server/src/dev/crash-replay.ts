@@ -153,7 +153,7 @@ function hideClients({ match, seats }: ServerRoom): void {
 
 /** Lets the room's next tick get the same messages, answers, deliveries, joins, leaves and inputs. */
 function repeat(
-  { match, seats, parts, saves }: ServerRoom,
+  { match, seats, parts, triedDeliveries }: ServerRoom,
   { players, messages, answers = [], deliveries = [], inputs, late, views = [] }: FailedTick,
 ): void {
   const before = [...seats.players]
@@ -161,7 +161,7 @@ function repeat(
     before.filter(({ seat }) => seat === message.seat).map((player) => ({ ...message, player })),
   )
   if (parts.answers !== undefined) parts.answers.repeated = [...answers]
-  if (saves?.deliveries !== undefined) saves.deliveries.repeated = [...deliveries]
+  triedDeliveries.repeated = [...deliveries]
   for (const player of before) if (!players.some(({ who }) => who.id === player.id)) seats.leave(player, LEFT)
   for (const { seat, who } of players)
     if (!before.some(({ id }) => id === who.id)) seats.admit(STAND_IN, { ...who, wantedSeat: seat })

@@ -9,6 +9,7 @@ import { CoreRoom } from '../room/room.ts'
 import type { AssemblyOptions } from '../room/room-assembly.ts'
 import type { Kicks } from '../room/seats/kicks.ts'
 import type { TickedRoom, TickHandle } from '../tick/tick-loop.ts'
+import { TriedDeliveries } from './deliveries/tried-deliveries.ts'
 import type { RankedMatch } from './ranked/ranked-match.ts'
 import { JournalRecorder, type Recording } from './recording/journal-recorder.ts'
 import type { RoomSaves } from './saves/room-saves.ts'
@@ -34,6 +35,7 @@ export class ServerRoom extends CoreRoom {
   readonly ranked: RankedMatch | undefined
   readonly kicks: Kicks
   readonly graces: GracePeriods
+  readonly triedDeliveries = new TriedDeliveries()
 
   constructor(
     game: CompiledGame,
@@ -54,8 +56,8 @@ export class ServerRoom extends CoreRoom {
 
     const { spectators } = options
     const feed = spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
-    const { seats, backup } = this
-    const parts = { ...this.core, rules, seats, backup, output, held, feed, handle, options, dismiss }
+    const { seats, backup, triedDeliveries } = this
+    const parts = { ...this.core, rules, seats, backup, output, held, feed, handle, options, dismiss, triedDeliveries }
     features.add(feed && new SpectatorFeature(feed, this.core))
     const watches = features.add(states.add(game.watch && new KillCams(this.core, codecs, interest)))
     const saves = states.add(options.saves?.forRoom(parts))

@@ -11,7 +11,7 @@ import {
   readerOf,
   record,
 } from '@tickmesh/shared/internal'
-import type { TriedDelivery } from '../features/deliveries/room-deliveries.ts'
+import type { TriedDelivery } from '../features/deliveries/tried-deliveries.ts'
 import type { CrashReport, FailedTick } from '../host/recovery/crash-report.ts'
 import type { SentView } from '../interest/sent-views.ts'
 import type { LateEntityCopy } from '../room/late-inputs/late-entity-copy.ts'

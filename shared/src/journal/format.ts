@@ -19,7 +19,7 @@ import { crc32, signedCrc32 } from './crc32.ts'
  */
 export const JOURNAL_MAGIC: readonly number[] = [0x89, 0x54, 0x4d, 0x4a, 0x0d, 0x0a, 0x1a, 0x0a]
 /** The formats are powers of two: the version has no checksum, and one wrong bit must not turn it into another. */
-export const JOURNAL_VERSION = 8
+const JOURNAL_VERSION = 8
 /** An older format, which has no records of still ticks. */
 export const VERSION_WITHOUT_IDLE = 2
 /** Format 4 only lacks kinds of notes. Its readers would skip those, and apply a delivery twice. */

@@ -21,37 +21,27 @@ import { differences, withChanges } from './admin-character-edits.ts'
 import { senderIdOf } from './delivery-ids.ts'
 import { type ArrivedDelivery, DeliveryReader, type DeliveryReaderParts } from './delivery-reader.ts'
 import { appliedEdit, changesOf, refusedEdit, unpackEdit } from './pending-edit.ts'
+import type { TriedDeliveries, TriedDelivery } from './tried-deliveries.ts'
 
 export interface RoomDeliveriesParts extends Omit<DeliveryReaderParts, 'handlers' | 'onArrival'> {
   readonly match: Match
   readonly characters: RoomCharacters
   readonly hooks: HookRunner
   readonly players: readonly ServerPlayer[]
+  readonly triedDeliveries: TriedDeliveries
   readonly answers?: EffectAnswers | undefined
   readonly handle: { wake(): void }
   /** The saved fields of all games that share the character. */
   allFields(): readonly SavedField[]
 }
 
-/** A delivery that a tick has given to the rules, for crash files. An edit has no `handler`. */
-export interface TriedDelivery {
-  readonly seat: number
-  readonly id: string
-  readonly handler?: string | undefined
-  readonly data: string
-}
-
 export class RoomDeliveries implements RoomFeature {
   readonly reader: DeliveryReader
-  /** The deliveries of a crash file. The next tick gives them to the rules. */
-  repeated: TriedDelivery[] = []
   readonly #parts: RoomDeliveriesParts
   /** The deliveries whose call has thrown, by id. */
   readonly #backOff: BackOff<string>
   /** The players who have joined in this tick. Their deliveries wait for the next, whose crash file has their characters. */
   readonly #newcomers = new Set<ServerPlayer>()
-  readonly #tried: TriedDelivery[] = []
-  #triedTick = 0
 
   constructor(parts: RoomDeliveriesParts) {
     const handlers = deliveryNamesOf(parts.hooks.rules)
@@ -64,27 +54,20 @@ export class RoomDeliveries implements RoomFeature {
     return this.reader.inbox.size > 0 ? 'a delivery has arrived' : undefined
   }
 
-  /** What this tick has given to the rules so far, in case it fails. */
-  get ofTick(): TriedDelivery[] {
-    return this.#triedTick === this.#parts.match.tick ? [...this.#tried] : []
-  }
-
   joined(player: ServerPlayer): void {
     this.#newcomers.add(player)
   }
 
   afterRules(): void {
-    if (this.#tried.length > 0) this.#tried.length = 0
-    this.#triedTick = this.#parts.match.tick
-    if (this.repeated.length > 0) this.#repeat()
+    if (this.#parts.triedDeliveries.repeated.length > 0) this.#repeat()
     // While the save session is in doubt, the database may have given the characters to another room.
     if (this.reader.inbox.size > 0 && this.#parts.run.state === 'open') this.#settleAll()
     if (this.#newcomers.size > 0) this.#newcomers.clear()
   }
 
   #repeat(): void {
-    const { players, characters } = this.#parts
-    for (const delivery of this.repeated.splice(0)) {
+    const { players, characters, triedDeliveries } = this.#parts
+    for (const delivery of triedDeliveries.repeated.splice(0)) {
       const player = players.find(({ seat }) => seat === delivery.seat)
       const slot = player && characters.slotOf(player.forRules)
       if (slot !== undefined) this.#apply(delivery, slot)
@@ -117,7 +100,7 @@ export class RoomDeliveries implements RoomFeature {
 
   #apply(delivery: TriedDelivery, slot: LoadedCharacter): SettledDelivery | undefined {
     const { id, handler, data } = delivery
-    this.#tried.push(delivery)
+    this.#parts.triedDeliveries.add(this.#parts.match.tick, delivery)
     if (handler === undefined) return this.#applyEdit(delivery, slot)
     const given = { id, name: handler, data: parseJson(data), answer: packDelivery(senderIdOf(id)) }
     return this.#parts.answers?.call(given, slot.player) === true ? { id, state: 'applied' } : undefined

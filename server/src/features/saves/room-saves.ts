@@ -21,6 +21,7 @@ import { CharacterAnswers } from '../deliveries/character-answers.ts'
 import type { OwnedEffects } from '../deliveries/owned-effects.ts'
 import { RoomDeliveries } from '../deliveries/room-deliveries.ts'
 import type { SettledDeliveries } from '../deliveries/settled-deliveries.ts'
+import type { TriedDeliveries } from '../deliveries/tried-deliveries.ts'
 import { PersistentWorld, type WorldParts } from '../worlds/persistent-world.ts'
 import { WorldClaim } from '../worlds/world-claim.ts'
 import { type LoadingRoom, WorldLoader } from '../worlds/world-loader.ts'
@@ -38,6 +39,7 @@ export interface SavesParts extends WorldParts, LoadingRoom {
   readonly time: { readonly hasThrown: boolean }
   readonly answers?: EffectAnswers | undefined
   readonly players: readonly ServerPlayer[]
+  readonly triedDeliveries: TriedDeliveries
   dismiss(player: ServerPlayer, reason: CloseReason): void
 }
 
@@ -76,7 +78,6 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
   readonly state = RUN
   readonly run: SaveSession
   readonly characters: RoomCharacters | undefined
-  readonly deliveries: RoomDeliveries | undefined
   keepsOpen = false
   lastSave: LastSave | undefined
   /** Called when a row is wanted before the resumed room has saved. A room that does not tick cannot free it. */
@@ -122,12 +123,12 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
         onJoinFailed: options.onJoinFailed,
       })
     const [{ answers }, { characters }] = [parts, this]
-    this.deliveries = parts.features.add(characters && new RoomDeliveries({ ...parts, ...session, characters, log }))
+    const deliveries = parts.features.add(characters && new RoomDeliveries({ ...parts, ...session, characters, log }))
     if (answers !== undefined && characters !== undefined)
       answers.owned = new CharacterAnswers({ ...parts, answers, characters, owned, run, database })
     run.room = {
       savedFields: rules.savedFields,
-      deliveries: this.deliveries?.reader,
+      deliveries: deliveries?.reader,
       beforeSave: () => this.characters?.fieldSync?.refreshAll(),
       effects: () => parts.effects.handoverTo('outbox'),
       onWanted: (key, isEdit, isErased) => {

@@ -1,6 +1,6 @@
 /** What an author needs to repeat a throw: its last good state, and what its players did in the next tick. */
 
-import type { TriedDelivery } from '../../features/deliveries/room-deliveries.ts'
+import type { TriedDelivery } from '../../features/deliveries/tried-deliveries.ts'
 import type { ServerRoom } from '../../features/server-room.ts'
 import { type SentView, sentViewsOf } from '../../interest/sent-views.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
@@ -86,7 +86,7 @@ function reportOf(room: string, cause: string, keyframe: Keyframe, identities: C
 }
 
 function failedTickOf(
-  { match: { game, sim, tick }, seats, parts, backup, saves }: ServerRoom,
+  { match: { game, sim, tick }, seats, parts, backup, triedDeliveries }: ServerRoom,
   identities: CrashIdentities,
 ): FailedTick {
   const players = seats.players
@@ -102,7 +102,7 @@ function failedTickOf(
     players,
     messages: parts.inbox.ofTick.map(({ player, index, values }) => ({ seat: player.seat, index, values })),
     ...(parts.answers && { answers: [...parts.answers.ofTick] }),
-    ...(saves?.deliveries && { deliveries: saves.deliveries.ofTick }),
+    deliveries: triedDeliveries.of(tick),
     inputs: hasInputs ? INPUT_ARRAYS.map((name) => (name ? [...sim.inputs[name]] : [])) : [],
     ...(late && { late }),
     ...(hasInputs && parts.interest && { views: sentViewsOf(parts.interest, seats.players, sim.inputs.stamps) }),
