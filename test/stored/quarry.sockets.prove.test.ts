@@ -1,7 +1,13 @@
 /** Opens the files that `record/quarry.ts` has stored. It says what they have. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import pg from 'pg'
 import { assert, describe, expect, it, onTestFinished } from 'vitest'
+import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
 import { backUp } from '../../server/src/database/back-up.ts'
+import { migrateDatabase } from '../../server/src/database/migrate-database.ts'
 import { restore } from '../../server/src/database/restore.ts'
 import { SqliteBackupFile } from '../../server/src/database/sqlite-backup-file.ts'
 import { freshRock, serveQuarry } from './games/quarry.ts'
@@ -83,5 +89,47 @@ describe.each(releasesSince('0.9.0'))('%s', (release) => {
     onTestFinished(() => server.close())
     await expect.poll(() => existsSync(`${matchesDir}/effects.outbox`), PATIENCE).toBe(false)
     expect(paid).toEqual([7])
+  })
+})
+
+describe('the migration of 0.9.0', () => {
+  const WAITING = `SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`
+
+  async function sessionOf(url: string) {
+    const client = new pg.Client(url)
+    await client.connect()
+    onTestFinished(() => client.end())
+    return client
+  }
+
+  it.for(['its command', 'its session'])('loses nothing if %s is killed half-way', async (killed, { skip }) => {
+    const url = await loadDump(dumpOf('0.9.0'), skip)
+    const [blocker, admin] = [await sessionOf(url), await sessionOf(url)]
+    // The migration drops an index of this table after it has copied the rows.
+    await blocker.query('BEGIN; LOCK tickmesh_scores IN ROW SHARE MODE')
+    const program = fileURLToPath(new URL('../../tickmesh/src/cli/main.ts', import.meta.url))
+    const command = spawn(process.execPath, [...SOURCE_FLAGS, program, 'migrate-database', '--database', url])
+    onTestFinished(() => void command.kill('SIGKILL'))
+    const exited = once(command, 'exit')
+    await expect.poll(async () => (await admin.query(WAITING)).rowCount, { timeout: 60_000 }).toBe(1)
+    if (killed === 'its command') command.kill('SIGKILL')
+    else await admin.query(`SELECT pg_terminate_backend(pid) FROM (${WAITING}) AS waiting`)
+    expect((await exited)[0]).not.toBe(0)
+    await blocker.query('COMMIT')
+    await migrateDatabase(url, undefined)
+    await migrateDatabase(url, undefined)
+    await expectQuarry(url)
+  })
+
+  it('takes along a payout that a server of 0.9.0 is just storing', async ({ skip }) => {
+    const url = await loadDump(dumpOf('0.9.0'), skip)
+    const [former, admin] = [await sessionOf(url), await sessionOf(url)]
+    await former.query(`BEGIN; INSERT INTO tickmesh2_outbox (id, state, game, room, name, data, origin, serial, added_ms, due_ms)
+      VALUES ('late', 'waiting', 'quarry', 'office', 'pay', '9', '', 0, 0, 0)`)
+    const migration = migrateDatabase(url, undefined)
+    await expect.poll(async () => (await admin.query(WAITING)).rowCount, PATIENCE).toBe(1)
+    await former.query('COMMIT')
+    await migration
+    expect((await admin.query(`SELECT data FROM tickmesh_outbox WHERE id = 'late'`)).rows).toEqual([{ data: '9' }])
   })
 })

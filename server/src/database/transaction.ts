@@ -1,6 +1,6 @@
 /**
- * The form in which an operation is written once for both databases: fixed statements, which need no answer of the server
- * in between. They are PostgreSQL's SQL, and sqlite-store.ts replaces the few words that SQLite lacks.
+ * An operation is written once for both databases, as fixed statements, which need no answer of the server in
+ * between. They are PostgreSQL's SQL, and sqlite-store.ts replaces the few words that SQLite lacks.
  * `:name` is a parameter. `:now` is the database's clock, and `:drawn` a new random id.
  */
 import type { Given, Operation, Result } from '../store/store-api.ts'

@@ -27,8 +27,6 @@ export async function* statesByRow(
 ): AsyncGenerator<readonly EarlierState[]> {
   if (account !== undefined) {
     const { earlier = [] } = await database.request('exportAccount', { account })
-    // Tables that are not migrated would export no states. This request fails on them.
-    await statesOf(database, '')
     for (const key of new Set(earlier.map((state) => state.key))) yield await statesOf(database, key)
     return
   }

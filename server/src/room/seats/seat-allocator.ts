@@ -160,7 +160,7 @@ export class SeatAllocator {
   }
 }
 
-/** A locked room has the code of a full one, so that clients and shards of all releases try another room. */
+/** A locked room has the code of a full one, so that clients and shards try another room. */
 export function noSeat(room: string, match: SeatedMatch): NetError {
   const problem = isLocked(match)
     ? `the room "${room}" is closed to new players.`
