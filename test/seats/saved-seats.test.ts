@@ -1,7 +1,7 @@
 import { encodeControl, runToCompletion, SERVER_CONTROL_LIMITS } from '@tickmesh/shared/internal'
-import { int, ownerOnly, press, teamOnly } from 'tickmesh'
+import { defineCharacter, int, ownerOnly, press, teamOnly } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { accountsFor } from '../../server/src/database/accounts.ts'
 import { makePatch } from '../../server/src/features/worlds/byte-patch.ts'
 import { withErasedSeats } from '../../server/src/features/worlds/erased-seats.ts'
@@ -160,20 +160,34 @@ describe('a saved seat that does not fit the new version', () => {
     expect([left.sort(), cards()]).toEqual([['ann 1 team 0 score 0 card 11', `${BOB} score 5 card 12`], ['1: 11']])
   })
 
-  it.each([2, 1])(
-    'leaves a game with characters and %i seats, and changes no saved character',
-    LONG,
-    async (maxPlayers) => {
-      const golds: number[] = []
-      function onLeave(_room, player) {
-        golds.push(purse.of(player).gold)
-        purse.change(player, (own) => void own.gold++)
-      }
-      const { match, cards } = await wake({ maxPlayers }, { character: purse, onLeave })
-      const { gold } = purse.of(match.room.players.get(1))
-      expect([golds, cards()]).toEqual([[gold, gold], ['1: 11']])
-    },
-  )
+  it.each([
+    ['its value is out of range', card(int(0, 11)), ['0: 12', '1: 11']],
+    ['its type is full', card(int(0, 99), { max: 1 }), ['0: 12', '1: 11']],
+    ['its type is removed', { entities: { coin: { fields: {} } } }, ['0: 11', '0: 12']],
+  ])('has its entity set aside if %s, which returns without an owner', LONG, async (_, changes, returned) => {
+    const { database } = await sleepingTable()
+    using warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+    const narrow = cardTable({ lasting: true, onJoin() {} }, { database, seed: 2 }, cardGame(changes))
+    await narrow.sit('ann')
+    await narrow.match.stop()
+    const { match, sit } = cardTable({ lasting: true, onJoin() {} }, { database, seed: 3 })
+    await sit('ann')
+    const cards = match.state('card').map(({ owner, value }) => `${owner}: ${value}`)
+    expect(cards.sort()).toEqual(returned)
+    expect(warn).toHaveBeenCalledWith(expect.stringMatching(/set aside: \d × card/))
+  })
+
+  it('leaves the rest of the world as it was, if it has expired and maxPlayers is below it', LONG, async () => {
+    const { match, sit, database } = await sleepingTable(200_000)
+    await sit('ann')
+    match.room.call(() => void match.room.spawn('card', { value: 3 }))
+    await match.stop()
+    const later = cardTable({ lasting: true }, { database, seed: 2 }, cardGame({ maxPlayers: 1 }))
+    await later.match.run(400_000)
+    await later.sit('cy')
+    expect(later.calls.toSorted()).toEqual(['join 1', 'leave 1', 'leave 2'])
+    expect(later.match.state('card').map(({ value }) => value)).toEqual([3, 11])
+  })
 
   it('writes no team into the entities, and leaves even if its onLeave throws', LONG, async () => {
     const { database } = await sleepingTable()
@@ -183,6 +197,122 @@ describe('a saved seat that does not fit the new version', () => {
     await expect(sit('ann')).rejects.toThrow('onLeave')
     await match.run(2_000)
     expect(match.state('card')).toMatchObject([{ id: 1, owner: 1, value: 11 }])
+  })
+})
+
+describe('a saved seat in a game that has gained characters', () => {
+  const pay = (player, gold: number) =>
+    void purse.change(player, (own) => Object.assign(own, { gold: own.gold + gold }))
+  const refunding = {
+    lasting: (id: string) => id === 'main',
+    character: purse,
+    onJoin() {},
+    onLeave(room, player) {
+      const stake = room.world.card.ownedBy(player.seat)?.value ?? 0
+      pay(player, stake)
+    },
+  }
+  const goldOf = async (database: MemoryStore, account: string) => JSON.parse(await savedText(database, account)).gold
+  const savedText = (database: MemoryStore, account: string) =>
+    new Promise<string>((resolve) =>
+      database.ask('exportAccount', { account }, ({ result }) => resolve(result.characters[0]?.data ?? '{}')),
+    )
+  function wakeAfterCrash(yard: ResumeRig): void {
+    yard.rig.run(20_000)
+    // The first attempt finds the world still locked.
+    for (let attempt = 0; attempt < 2; attempt++) {
+      yard.open(2)
+      yard.rig.run(6_000)
+    }
+  }
+  const golds = (database: MemoryStore) => Promise.all(['ann', 'bob'].map((account) => goldOf(database, account)))
+
+  it.each([
+    [2, 'ann'],
+    [1, 'ann'],
+    [1, 'bob'],
+    [2, 'cy'],
+  ])('refunds its real character once (%i seats, %s wakes the room)', async (maxPlayers, waker) => {
+    const { database } = await sleepingTable()
+    for (const seed of [2, 3]) {
+      const { match, sit } = cardTable(refunding, { database, seed }, cardGame({ maxPlayers }))
+      const { seat } = await sit(waker)
+      expect(purse.of(match.room.players.get(seat)).gold).toBe({ ann: 11, bob: 12, cy: 0 }[waker])
+      await match.stop()
+      expect(await golds(database)).toEqual([11, 12])
+    }
+  })
+
+  it.each([2, 1])('refunds through a saved field (%i seats)', LONG, async (maxPlayers) => {
+    const { database } = await sleepingTable()
+    const game = cardGame({ maxPlayers, entities: { card: { fields: { value: int(0, 99), gold: int(0, 99) } } } })
+    function onLeave(room, { seat }) {
+      const card = room.world.card.ownedBy(seat)
+      if (card !== undefined) card.gold += card.value
+    }
+    const rules = { ...refunding, savedFields: { card: ['gold'] }, onLeave }
+    const { match, sit } = cardTable(rules, { database, seed: 2 }, game)
+    await sit('cy')
+    await match.stop()
+    expect(await golds(database)).toEqual([11, 12])
+  })
+
+  it('takes its character from the room in which it plays, with its progress', LONG, async () => {
+    const { database } = await sleepingTable()
+    const onJoin = (_room, player) => pay(player, 100)
+    const { match, sit } = cardTable({ ...refunding, onJoin }, { database, seed: 2 })
+    const end = endOf(await sit('bob', { room: 'inn' }))
+    await sit('ann')
+    await match.stop()
+    expect([end.reason?.code, await golds(database)]).toEqual(['REPLACED', [111, 112]])
+  })
+
+  it('keeps its stake while its character cannot be read', LONG, async () => {
+    const { database } = await sleepingTable()
+    const character = defineCharacter({ initial: { gold: 0 }, migrations: [(old) => old] })
+    const newer = cardTable({ character, onJoin() {} }, { database, seed: 2 })
+    await newer.sit('bob', { room: 'inn' })
+    await newer.match.stop()
+    const older = cardTable(refunding, { database, seed: 3 })
+    await expect(older.sit('ann')).rejects.toThrow('needs the character')
+    await older.match.run(5_000)
+    await new Promise((resolve) => database.ask('deleteAccount', { account: 'bob' }, resolve))
+    await older.sit('ann')
+    await older.match.stop()
+    expect(await goldOf(database, 'ann')).toBe(11)
+  })
+
+  it('is refunded once if the shard dies during onRestore', LONG, async () => {
+    let restores = 0
+    const rules = {
+      onLeave: (_room, player) => pay(player, 7),
+      onRestore: () => (restores++ === 0 ? new Promise<void>(() => {}) : undefined),
+    }
+    const yard = new ResumeRig(yardGame(), rules, { game: yardGame(), rules: { character: undefined } })
+    yard.room.call(() => yard.room.setGrace('match'))
+    const { client } = await yard.join('bob')
+    client.link.close({ code: 'CONNECTION_LOST', message: '' })
+    yard.rig.run(150_000)
+    yard.open(1)
+    yard.rig.run(1_000)
+    expect([restores, await goldOf(yard.store, 'bob')]).toEqual([1, undefined])
+    yard.kill()
+    wakeAfterCrash(yard)
+    expect([restores, await goldOf(yard.store, 'bob')]).toEqual([2, 7])
+  })
+
+  it.each(['move', 'failover', 'restart'] as const)('of an awake room sleeps first, at a %s', LONG, async (way) => {
+    const onLeave = (_room, player) => pay(player, 7)
+    const yard = new ResumeRig(yardGame(), { onLeave }, { game: yardGame(), rules: { character: undefined } })
+    yard.room.call(() => yard.room.setGrace('match'))
+    await yard.join('bob')
+    yard.rig.run(11_000)
+    await WAYS[way].go(yard)
+    yard.rig.run(20_000)
+    if (way === 'move') yard.kill()
+    wakeAfterCrash(yard)
+    expect(yard.log).toContain('must sleep first')
+    expect(await goldOf(yard.store, 'bob')).toBe(7)
   })
 })
 
@@ -234,6 +364,21 @@ it('an erasure disconnects a spectator of that account', LONG, async () => {
   lab.database.ask('deleteAccount', { account: 'bob' }, () => {})
   await lab.run(1_000)
   expect(bob.open).toBe(false)
+})
+
+it('an erasure reaches a room that wakes before its world is rewritten', LONG, async () => {
+  const { database } = await sleepingTable()
+  const { match, calls, sit } = cardTable({ lasting: (id) => id === 'main' }, { database, seed: 2 })
+  // The clock of each match begins anew.
+  await match.run(10_000)
+  await sit('cy', { room: 'inn' })
+  database.ask('deleteAccount', { account: 'bob' }, () => {})
+  await match.run(2_000)
+  const { ask } = database
+  // A save would find the erasure, too.
+  database.ask = (name, given, done) => name !== 'save' && ask.call(database, name, given, done)
+  await sit('ann')
+  expect(calls).toEqual(['join 1', 'back 1', 'leave 2'])
 })
 
 describe('an erasure in a cluster', () => {

@@ -53,9 +53,9 @@ export class Erasures {
     const { clients, rooms } = this.#parts
     const identities = this.#mustCheckAll ? Array.from(clients, ({ identity }) => identity) : []
     for (const room of rooms.values()) {
-      // A room that has migrated or restarted may have missed an erasure.
-      if (!this.#mustCheckAll && (!room.lifecycle.hasResumed || this.#checkedRooms.has(room))) continue
-      this.#checkedRooms.add(room)
+      if (!this.#mustCheckAll && (!mayHaveMissedErasure(room) || this.#checkedRooms.has(room))) continue
+      // A room that still wakes has yet to get its saved seats.
+      if (room.saves?.isWaking !== true) this.#checkedRooms.add(room)
       for (const { who } of room.seats.players) identities.push(who.identity)
     }
     this.#mustCheckAll = false
@@ -78,4 +78,10 @@ export class Erasures {
     for (const client of clients)
       if (isErased(client.identity, clock.nowMs() - client.openedMs)) client.drop(ERASED.code, ERASED.message)
   }
+}
+
+/** True for a room that has migrated or restarted, and for one that has woken, and may have saved seats. */
+function mayHaveMissedErasure({ lifecycle, saves }: ServerRoom): boolean {
+  if (lifecycle.hasResumed) return true
+  return saves?.run.world !== undefined && !saves.isWaking && saves.characters === undefined
 }

@@ -15,7 +15,7 @@ import { type UntypedUpgrade, UpgradeRefusal } from './upgrade-rules.ts'
 /** What a conversion has done with the things of one place, such as `chest` or `chest.gold`. */
 export interface ConversionOutcome {
   readonly place: string
-  /** `waiting`: they were aside before, and still are. `evicted`: saved seats that leave, and what goes with them. */
+  /** `waiting`: they were aside before, and still are. `evicted`: saved seats that leave. */
   readonly fate: 'aside' | 'dropped' | 'waiting' | 'returned' | 'evicted'
   readonly count: number
   /** Why the first of them does not fit. */
@@ -58,8 +58,8 @@ export class SchemaConversion {
   functions: UntypedUpgrade
   readonly renames: SchemaRenames
   readonly lasts: boolean
-  /** True if the entities of players stay in the persistent world when these leave. */
-  readonly keepsEntities: boolean
+  /** `kept`: they stay in the persistent world when their players leave. `saved`: they last as long as their saved seats. */
+  readonly playerEntities: 'kept' | 'saved' | 'transient'
   /** True if the values of `rules.upgrade.back` convert the match. */
   readonly goesBack: boolean
   /** What was aside before. */
@@ -81,7 +81,8 @@ export class SchemaConversion {
     this.functions = back ? unpackDowngrade(back, to, this.renames) : isCurrent ? {} : own
     this.goesBack = back !== undefined
     this.lasts = aside !== undefined
-    this.keepsEntities = this.lasts && rules?.keepEntities === true
+    const areKept = this.lasts && rules?.keepEntities === true
+    this.playerEntities = areKept ? 'kept' : evicted !== undefined ? 'saved' : 'transient'
     this.offered = aside ?? NOTHING_ASIDE
     this.aside = { tables: [], columns: [], grids: [], others: [] }
     this.hasChanged = !isSchemaOf(to, from.schema)

@@ -69,16 +69,15 @@ function* place(all: readonly Entity[], conversion: SchemaConversion): Increment
   const placed = new Map<number, Placed>()
   const cutRows = new Map<EntityConverter, Row[]>()
   const cut = ({ table, row, isPlayed }: Entity, misfit: Incompatibility): void => {
+    const isObsolete = isPlayed && misfit.isRemoved === true && conversion.playerEntities !== 'kept'
     // The entity would have gone with its player anyway.
-    if (isPlayed && misfit.isRemoved && !conversion.keepsEntities) return
+    if (isObsolete && conversion.playerEntities === 'transient') return
     // A player cannot go on without an avatar.
-    if (isPlayed && !conversion.isDropped(table.name)) {
+    if (isPlayed && !isObsolete && !conversion.isDropped(table.name))
       conversion.evict(
         row.owner,
         misfit.isRemoved ? `a player owns a "${table.name}", and ${misfit.cause}` : misfit.cause,
       )
-      if (!conversion.keepsEntities) return conversion.note(table.name, 'evicted', 1, misfit.cause)
-    }
     if (conversion.cut(table.name, misfit, table.source.wasAside))
       add(cutRows, table, isPlayed ? { ...row, owner: 0 } : row)
   }

@@ -29,6 +29,7 @@ import {
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
+import { SeatCharacters } from './seat-characters.ts'
 
 export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
   readonly onJoinFailed?: ((identity: unknown) => void) | undefined
@@ -61,6 +62,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   readonly definition: Definition
   /** Undefined if the rules have no saved fields. */
   readonly fieldSync: SavedFieldSync | undefined
+  readonly ofSavedSeats: SeatCharacters
   readonly #parts: CharacterParts & SlotParts
   /** Maps the rules' `player` object to its character. An `async` `onLeave` can still read it after the player has left. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
@@ -75,6 +77,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.definition = definition
     this.#parts = { ...parts, definition, warn: onceInRoom(log) }
     this.fieldSync = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
+    this.ofSavedSeats = new SeatCharacters({ ...parts, characters: this })
     match.sim.world.onFieldWrite = (entity, place) => {
       if (this.fieldSync?.writing(entity as View, place) === true) this.#bySeat[(entity as View).owner]?.noteChange()
     }
@@ -110,7 +113,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const { run, loads, log, dismiss, fields, match, owned } = this.#parts
     const { identity, isBot } = player.who
     const key = isBot ? undefined : this.keyOf(identity)
-    if (key === undefined) return void this.#give(player)
+    if (key === undefined) return void this.give(player)
     this.replace(key)
     this.#waiting.set(key, player)
     const failed = ({ reason }: NetError) => dismiss(player, reason)
@@ -129,7 +132,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
           this.#waiting.delete(key)
           const isChanged =
             loaded.content.data !== data || loaded.content.version !== version || !hasScores(loaded.content, scores)
-          const slot = this.#give(player, key, loaded)
+          const slot = this.give(player, key, loaded)
           slot.loaded = { key, hold, isChanged }
           slot.checkBoards(scores.map(({ board }) => board))
           if (hasDeliveries) run.room.deliveries?.look(key)
@@ -148,19 +151,14 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     return !this.#slots.has(forRules)
   }
 
-  #give(player: ServerPlayer, key?: string, saved?: CharacterData): LoadedCharacter {
-    const slot = this.attach(player, key, saved)
-    this.#bySeat[player.seat] = slot
-    if (key !== undefined) this.#holders.set(key, player)
-    return slot
-  }
-
   /** Lets the rules read and change the player's character. Without a `key`, that is a new one, which is not saved. */
-  attach(player: ServerPlayer, key?: string, saved?: CharacterData): LoadedCharacter {
+  give(player: ServerPlayer, key?: string, saved?: CharacterData): LoadedCharacter {
     const data = saved ?? unpackCharacter(this.definition, 0, null, this.#parts.fields)
     const slot = new LoadedCharacter(player, key, data, this.#parts)
     this.#slots.set(player.forRules, slot)
     Object.defineProperty(player.forRules, CHARACTERS, { value: this })
+    this.#bySeat[player.seat] = slot
+    if (key !== undefined) this.#holders.set(key, player)
     return slot
   }
 
@@ -196,15 +194,15 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     for (const player of players) {
       const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
       if (rows.get(key ?? '')?.isLeft === false) {
-        const slot = this.#give(player, key, characters.get(key ?? ''))
+        const slot = this.give(player, key, characters.get(key ?? ''))
         this.fieldSync?.add(player.seat, slot)
       } else if (player.who.isBot && player.leaveReason === undefined) {
         // A copy has no characters of bots, so only their saved fields remain.
-        const slot = this.#give(player)
+        const slot = this.give(player)
         this.fieldSync?.adopt(player.seat, slot)
       } else {
         // This character begins anew, and its player leaves soon. Until then, the entity keeps its values.
-        this.#give(player)
+        this.give(player)
         if (!player.who.isBot) this.#parts.dismiss(player, NOT_LOADED)
       }
     }

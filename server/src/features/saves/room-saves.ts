@@ -157,7 +157,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     }
     if (claims === undefined) return
     this.#world = new PersistentWorld(worldKey(match.game.id, options.id), parts, fields)
-    this.#worldLoader = new WorldLoader(this.#world, run, loads, database, { region: claims.region, home })
+    const loading = { ...session, world: this.#world, seatCharacters: characters?.ofSavedSeats }
+    this.#worldLoader = new WorldLoader(loading, { region: claims.region, home })
     run.world = this.#world
   }
 

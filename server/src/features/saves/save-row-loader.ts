@@ -61,6 +61,10 @@ export class SaveRowLoader {
     return this.#loads.size === 0 && this.#taking === 0
   }
 
+  has(key: string): boolean {
+    return this.#loads.has(key)
+  }
+
   /** Replaces an earlier request for the same row. */
   start(request: RowRequest): void {
     const load = { ...request, isAsking: false, isBusy: false, waitMs: FIRST_WAIT_MS }

@@ -18,6 +18,7 @@ import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.
 import type { Seats } from '../../room/seats/seats.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
+import type { SeatCharacters } from '../characters/seat-characters.ts'
 
 export interface SavedSeatsParts {
   readonly match: Match
@@ -30,7 +31,7 @@ export interface SavedSeatsParts {
   readonly saves: {
     /** It has no world if the match began before its rules had `lasting`. */
     readonly run: { readonly world: unknown }
-    readonly characters: { attach(player: ServerPlayer): unknown } | undefined
+    readonly characters: { readonly ofSavedSeats: SeatCharacters } | undefined
   }
 }
 
@@ -157,8 +158,13 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const sessions = arrival.stateTables.of(SESSIONS)
     const all = [...this.#rows.values()]
     const rows = all.filter(({ seat, leavesWith }) => leavesWith === undefined && !sessions.has(seat))
-    if (rows.length > 0) this.#seatAll(rows, arrival)
-    this.#evicted.push(...all.filter(({ leavesWith }) => leavesWith !== undefined))
+    const seatCharacters = this.#parts.saves.characters?.ofSavedSeats
+    // A seat whose character is not here leaves when the world next wakes.
+    const evicted = all.filter((row) => row.leavesWith !== undefined && seatCharacters?.lacks(row) !== true)
+    // A waiting client may have the character that an evicted seat needs.
+    const needsCharacters = seatCharacters !== undefined && evicted.length > 0 && sessions.size === 0
+    if (rows.length > 0 || needsCharacters) this.#seatAll(rows, arrival)
+    this.#evicted.push(...evicted)
   }
 
   #seatAll(rows: readonly SavedSeat[], arrival: ResumeContext): void {
@@ -190,7 +196,6 @@ export class SavedSeats implements RoomFeature, StateOwner {
     lendEntities(match.sim, seat, leavesWith, rules.keepEntities === true, () =>
       evict(seat, who, SLEPT, (player) => this.#prepare(player, row, attributes)),
     )
-    this.#rows.delete(seat)
   }
 
   #seat(row: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
@@ -213,12 +218,11 @@ export class SavedSeats implements RoomFeature, StateOwner {
     this.#prepare(player, row, attributes)
   }
 
-  #prepare(player: ServerPlayer, { team, isErased }: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
+  #prepare(player: ServerPlayer, row: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
     const { teams, saves } = this.#parts
-    if (isErased !== true) player.attributes.adopt(attributes)
-    teams.enter(player, team)
-    // Loading its real character would remove the player from the room that it may play in.
-    saves.characters?.attach(player)
+    if (row.isErased !== true) player.attributes.adopt(attributes)
+    teams.enter(player, row.team)
+    saves.characters?.ofSavedSeats.give(player, row)
   }
 }
 

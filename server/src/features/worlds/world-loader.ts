@@ -8,10 +8,12 @@ import { optionsForRules } from '../../room/api/creation-options.ts'
 import { type NewRoom, resumeRoom } from '../../room/backup/resume-room.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
+import { SAVED_SEATS } from '../../room/seats/saved-seats-state.ts'
 import type { Seats } from '../../room/seats/seats.ts'
 import { databaseUnavailable, type Store } from '../../store/store-api.ts'
 import type { TimeSlicedJob } from '../../tick/time-sliced-jobs.ts'
 import { notLoaded } from '../characters/character-data.ts'
+import type { SeatCharacters } from '../characters/seat-characters.ts'
 import type { SaveRowLoader } from '../saves/save-row-loader.ts'
 import type { SaveSession } from '../saves/save-session.ts'
 import { WORLD_ROW } from '../saves/save-session-api.ts'
@@ -25,6 +27,14 @@ export interface LoadingRoom extends NewRoom {
   readonly seats: Seats
   readonly feed: SpectatorFeed | undefined
   readonly options: RoomOptions
+}
+
+interface LoaderParts {
+  readonly world: PersistentWorld
+  readonly run: SaveSession
+  readonly loads: SaveRowLoader
+  readonly database: Store
+  readonly seatCharacters: SeatCharacters | undefined
 }
 
 type State =
@@ -47,10 +57,12 @@ export class WorldLoader {
   readonly #run: SaveSession
   readonly #loads: SaveRowLoader
   readonly #database: Store
+  readonly #seatCharacters: SeatCharacters | undefined
   readonly #regions: Regions
   #state: State = { name: 'new' }
 
-  constructor(world: PersistentWorld, run: SaveSession, loads: SaveRowLoader, database: Store, regions: Regions) {
+  constructor({ world, run, loads, database, seatCharacters }: LoaderParts, regions: Regions) {
+    this.#seatCharacters = seatCharacters
     this.#database = database
     this.#regions = regions
     this.#world = world
@@ -124,12 +136,17 @@ export class WorldLoader {
     const remedy = `To begin anew, ${development ? RESET_IN_DEVELOPMENT : RESET}.`
     try {
       const replica = job.result()
+      if (this.#seatCharacters?.load(replica.stateTables.rowsOf(SAVED_SEATS)) === false) return false
       resumeRoom(parts, replica, 'world')
       options.created = replica.head.created
       const world = this.#world
       if (replica.conversion !== undefined) world.converted(replica.conversion)
       if (world.row !== WORLD_ROW) this.#run.write(world.key, world.row, 0)
     } catch (error) {
+      if (error instanceof NetError && error.code === 'NOT_READY') {
+        this.#refuse(error.reason, Number.NEGATIVE_INFINITY)
+        return false
+      }
       if (!(error instanceof NetError) || error.code !== 'JOIN_REFUSED') throw error
       log({ level: 'error', event: 'world-refused', message: `${error.text} ${remedy}`, room })
       this.#refuse((development ? error : notLoaded("This room's saved world")).reason, clock.nowMs())

@@ -110,6 +110,10 @@ export function refusalOf(
   { head, stateTables }: Pick<RoomReplica, 'head' | 'stateTables'>,
   next: NextVersion,
 ): string | undefined {
+  // Only a world that wakes can load the characters that the `onLeave` of these seats may change.
+  const hasSavedPlayers = stateTables.rowsOf(SAVED_SEATS).length > 0 && stateTables.rowsOf(SESSIONS).length > 0
+  if (hasSavedPlayers && next.rules.character !== undefined && head.saves?.character === undefined)
+    return 'it has saved seats, but these rules have characters, so its world must sleep first'
   return stateTables.refusal(next) ?? savesProblem(next.rules, head.saves)
 }
 

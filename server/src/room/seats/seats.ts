@@ -246,6 +246,7 @@ export class Seats {
     player.presence.state = 'gone'
     this.seated.delete(seat)
     this.players.splice(this.players.indexOf(player), 1)
+    this.parts.features.emit('left', player)
   }
 
   /** Lets all players connect again, to `url` if it is given. They keep their seats, and the next ticks wait for them. */
