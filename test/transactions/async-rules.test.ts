@@ -43,6 +43,8 @@ async function shop(act, more = {}, options = {}) {
     calls,
     notes,
     outcomes,
+    ann,
+    enter,
     events: () => lines.filter(({ level }) => level !== 'info').map(({ event }) => event),
     logged: () => lines.map(({ error }) => error?.stack ?? error).join(),
     errors: () => lines.filter(({ level }) => level === 'error').map(({ message }) => message),
@@ -127,6 +129,30 @@ describe('the function that an async rule returns', () => {
     room.call(() => room.close())
     await lab.run(400)
     expect([calls, errors()]).toEqual([[], [expect.stringContaining('Remove `async`')]])
+  })
+
+  it.each([
+    ['writes to', (room, hero) => Object.assign(hero, { mood: 7 })],
+    ['despawns', (room, hero) => room.despawn(hero)],
+  ])("is undone if it %s an entity of its player's seat, which a new player has", async (_, write) => {
+    const { ann, enter, ask, answer, has } = await shop(async ({ room, player, backend }) => {
+      await backend()
+      return () => write(room, room.world.hero.ownedBy(player.seat)) ?? DONE
+    })
+    await ask('ann')
+    ann.leave()
+    await ask()
+    expect((await enter('cat')).seat).toBe(1)
+    await answer()
+    expect(has(1)).toEqual(UNTOUCHED)
+  })
+
+  it('is an error in onLeave if it changes the character, which says what to write', async () => {
+    const onLeave = async (_room, player) => () => bag.change(player, (own) => own.swords++)
+    const { ann, ask, errors } = await shop(() => DONE, { onLeave })
+    ann.leave()
+    await ask()
+    expect(errors()).toEqual([expect.stringContaining('In `onLeave`, remove `async`')])
   })
 
   it('does not run if its timer was cancelled meanwhile', async () => {

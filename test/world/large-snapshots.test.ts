@@ -178,8 +178,10 @@ it.each([true, false])(
     const room = await lab.join({ path: slow(FRAME_BYTES / 3, ordered), tapServer })
     await lab.run(2_000)
     const cells = ground()
-    for (let y = 0; y < SIDE; y++)
-      for (let x = 0; x < SIDE; x++) cells?.set(x, y, Math.imul(cells.get(x, y) + 1, 40_503) & 65_535)
+    lab.host.rooms.get('main')?.call(() => {
+      for (let y = 0; y < SIDE; y++)
+        for (let x = 0; x < SIDE; x++) cells?.set(x, y, Math.imul(cells.get(x, y) + 1, 40_503) & 65_535)
+    })
     await lab.run(8_000)
     expect(sumAt(room)).toBe(sum())
     expect(sent.bytes).toBeLessThan(2.5 * FRAME_BYTES)

@@ -20,7 +20,6 @@ import type { TickHandle } from '../tick/tick-loop.ts'
 import { handlesAnswer } from './api/check-rules.ts'
 import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
-import { LateCallError } from './api/departed-player-guard.ts'
 import { checkedGrace, type Grace } from './api/grace.ts'
 import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
 import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
@@ -201,8 +200,7 @@ export class RoomFacade {
     const { world } = match.sim
     if (!this.canSpawn(type)) match.writes.refuseOverflow('spawn', type)
     const owner = (fields.owner ?? 0) as number
-    // The seat of an `async` rule's player may be empty by now, or belong to another player.
-    if (hooks.player?.seat === owner && hooks.player.presence.state === 'gone') throw new LateCallError('room.spawn')
+    hooks.checkSeat(owner, 'room.spawn')
     return world.initialize(world.spawnByRules(this.#tableOf(type).type.index, world.takeId(), owner), fields)
   }
 
@@ -425,6 +423,8 @@ export class RoomFacade {
   }
 
   travel(player: Player, destination: Destination): boolean {
+    if (typeof destination !== 'object' || destination === null)
+      throw new NetError('BAD_ARGUMENT', 'room.travel needs an object.', "Write room.travel(player, { room: 'cave' }).")
     if (this.#options.development) checkOptions('room.travel', destination)
     const leaving = this.#tell(player, 'room.travel')
     const { match, transfers } = this.#parts

@@ -25,7 +25,7 @@ export class LateCallError extends NetError {
     super(
       'BAD_STATE',
       `${call} came too late: the player has left while the function was waiting.`,
-      'Check `player.hasLeft` in the function that writes.',
+      'Check `player.hasLeft` in the function that writes. In `onLeave`, remove `async`, and write directly.',
     )
   }
 }

@@ -11,6 +11,8 @@ type Action = () => void
 interface Listeners {
   /** Called when `hasWritten` becomes true. */
   onFirstWrite?: Action | undefined
+  /** Called before a call writes to an entity of this owner. It may throw. */
+  onEntityWrite?: ((owner: number) => void) | undefined
   /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
   onFault?: ((error: unknown) => void) | undefined
   /** Called when a call changes saved data or queues an effect. Both outlast the match. */
@@ -20,7 +22,7 @@ interface Listeners {
 export class Transaction {
   readonly listeners: Listeners = {}
   readonly world: WorldUndoLog
-  /** Each write sets this. A call clears it, to learn whether it has written. It is true outside the rules, so steps report no first write. */
+  /** Each write sets this. A call clears it, to learn whether it has written. It starts as true, so `onFirstWrite` fires only within rules. */
   hasWritten = true
   /** Numbers the transactions, so that a part can record in which one it has changed. */
   serial = 0

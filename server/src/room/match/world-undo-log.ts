@@ -4,6 +4,7 @@
  */
 import {
   COLUMN_ID,
+  COLUMN_OWNER,
   type CompiledEntity,
   type CompiledGame,
   clearSlots,
@@ -26,6 +27,7 @@ const spareCopies = new WeakMap<CompiledGame, { readonly copies: Int32Array[]; u
 
 interface Owner {
   beforeWorldWrite(): boolean
+  readonly listeners: { readonly onEntityWrite?: ((owner: number) => void) | undefined }
 }
 
 export class WorldUndoLog implements WorldUndo {
@@ -64,6 +66,8 @@ export class WorldUndoLog implements WorldUndo {
   writing(view: RowView): void {
     const type = view._type
     if (type === undefined || !this.#transaction.beforeWorldWrite() || view.ints !== this.#world.ints) return
+    const { base, rows } = type as CompiledEntity
+    this.#transaction.listeners.onEntityWrite?.(view.ints[base + COLUMN_OWNER * rows + view.row] as number)
     this.#saveRow(type as CompiledEntity, view.row)
   }
 

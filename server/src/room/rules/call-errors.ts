@@ -6,7 +6,7 @@ export function wroteBeforeAwaitError(firstWrite: Error | undefined): NetError {
   const error = new NetError(
     'BAD_STATE',
     'the function changed the room and returned a promise, but only synchronous code can change a room.',
-    'Read and wait first, and return the function that writes: `const profile = await load(id); return () => room.spawn(…)`. To respond after a save, call room.save() without `await`.',
+    'Read and wait first, and return the function that writes: `const profile = await load(id); return () => room.spawn(…)`. To respond after a save, call room.save(), and neither await nor return it.',
   )
   if (firstWrite?.stack !== undefined) error.stack = firstWrite.stack.replace(/^.*/, () => String(error))
   return error

@@ -57,7 +57,8 @@ export class FailedCalls {
     const call = { name, error, player, culprit }
     const kind = KINDS[kindOf(call)] ?? HOOK
     const where = { room: id, ...(player !== undefined && { player }) }
-    if (error instanceof LateCallError)
+    // For other rules, this is a rare race. For `onLeave`, it happens every time.
+    if (error instanceof LateCallError && name !== 'onLeave')
       return log({
         level: 'info',
         event: 'hook-too-late',

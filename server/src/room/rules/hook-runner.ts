@@ -5,7 +5,7 @@
  */
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { UntypedRules } from '../api/check-rules.ts'
-import { DepartedPlayerGuard } from '../api/departed-player-guard.ts'
+import { DepartedPlayerGuard, LateCallError } from '../api/departed-player-guard.ts'
 import type { Match, Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
@@ -85,6 +85,7 @@ export class HookRunner {
     this.backOff = new BackOff(match.game.tickRate)
     const { listeners } = match.transaction
     listeners.onLastingChange = () => this.callOptions?.onLastingChange?.()
+    listeners.onEntityWrite = (owner) => this.checkSeat(owner, 'a write to an entity')
     if (!options.development) return
     listeners.onFirstWrite = () => {
       this.firstWrite = new Error('the first write')
@@ -120,6 +121,11 @@ export class HookRunner {
     }
   }
 
+  /** Throws if the call is about a player who has left this seat. By now, the seat may belong to another player. */
+  checkSeat(seat: number, what: string): void {
+    if (this.player?.seat === seat && this.player.presence.state === 'gone') throw new LateCallError(what)
+  }
+
   private checked(result: unknown, options: CallOptions | undefined): unknown {
     // To ignore the function would lose its writes. But it may also be meant for later, like one that unsubscribes.
     if (typeof result === 'function') throw returnedFunctionError()
@@ -136,13 +142,13 @@ export class HookRunner {
 
   /** Continues an `async` rule in the first tick after its promise has settled. Until then, it counts as running. */
   defer(promise: Promise<unknown>, call: DeferredCall): void {
-    const isLastHook = this.hasEnded
+    const beganAfterEnd = this.hasEnded
     const end = this.calls.begin(this.options.clock.nowMs())
     void Promise.allSettled([promise]).then(([outcome]) => {
       const resume = (): void => {
         end()
         if (!this.hasEnded && call.isWanted?.() !== false) call.resume(() => runContinuation(outcome))
-        else this.discard(outcome, call, isLastHook)
+        else this.discard(outcome, call, beganAfterEnd)
       }
       if (this.hasEnded || call.holdsTicks === true) return resume()
       this.due.push(resume)
@@ -161,10 +167,10 @@ export class HookRunner {
     this.resumeDue()
   }
 
-  private discard(outcome: PromiseSettledResult<unknown>, { name, player }: DeferredCall, isLastHook: boolean): void {
+  private discard(outcome: PromiseSettledResult<unknown>, { name, player }: DeferredCall, beganAfterEnd: boolean): void {
     if (outcome.status === 'rejected') return this.failed(name, outcome.reason, player)
     if (typeof outcome.value !== 'function' || !this.hasEnded) return
-    if (isLastHook) return this.failed(name, roomEndedBeforeHookError(), player)
+    if (beganAfterEnd) return this.failed(name, roomEndedBeforeHookError(), player)
     const message = `the room ended or moved while rules.${name} was waiting, so the function that it returned does not run. Use room.effect for what must not get lost.`
     const { id: room, log } = this.options
     log({ level: 'warn', event: 'hook-outlived-room', message, room, ...(player && { player: player.id }) })
