@@ -41,8 +41,8 @@ function lateLab({ standby, rests = false, onJoin, ...options }: Setting = {}) {
   const got = { taps: 0, places: [] as number[], troubles: [] as string[] }
   const rules: Rules<Hands> = {
     onJoin(room, { seat }) {
-      room.spawn('hand', { owner: seat, age: rests ? 0 : 1 })
-      return onJoin?.()
+      const spawn = () => void room.spawn('hand', { owner: seat, age: rests ? 0 : 1 })
+      return onJoin === undefined ? spawn() : onJoin().then(() => spawn)
     },
     onDisconnect: (_room, _player, { code }) => void got.troubles.push(`away: ${code}`),
     onLeave: (_room, _player, { code }) => void got.troubles.push(`left: ${code}`),

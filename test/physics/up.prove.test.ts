@@ -20,7 +20,7 @@ it.each(['y', 'z'] as const)(
     const hero = match.room.world.hero.at(0)
     expect(hero[up]).toBeCloseTo(1.5, 1)
     expect(hero[ground]).toBeCloseTo(5, 1)
-    physics.torque(hero, 1, 1, 1)
+    match.room.call(() => physics.torque(hero, 1, 1, 1))
     await match.run(50)
     const turned = { x: hero.qx, y: hero.qy, z: hero.qz }
     expect([turned.x, turned[ground]]).toEqual([0, 0])

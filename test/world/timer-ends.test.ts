@@ -64,7 +64,7 @@ describe("a timer's end", () => {
     room.call(() => (hero.reload = 0.1))
     await lab.run(8_000)
     expect([hero.refills, room.stats.isResting]).toEqual([1, true])
-    expect([ranOut(hero, 'reload'), ranOut(hero, 'reload')]).toEqual([true, true])
+    expect(room.call(() => [ranOut(hero, 'reload'), ranOut(hero, 'reload')])).toEqual([true, true])
     await lab.run(100)
     expect([ranOut(hero, 'reload'), hero.refills]).toEqual([false, 1])
   })
@@ -114,7 +114,11 @@ describe("a timer's end", () => {
       time.handle.renumber(later)
       await lab.run(600)
     }
-    expect([match.tick > tick + 2 ** 22, hero.refills, ranOut(hero, 'reload')]).toEqual([true, 1, true])
+    expect([match.tick > tick + 2 ** 22, hero.refills, room.call(() => ranOut(hero, 'reload'))]).toEqual([
+      true,
+      1,
+      true,
+    ])
   })
 
   it('is in a recording', LONG, async () => {

@@ -110,11 +110,15 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   admitted(player: ServerPlayer): void {
-    const { run, loads, log, dismiss, fields, match, owned } = this.#parts
-    const { identity, isBot } = player.who
-    const key = isBot ? undefined : this.keyOf(identity)
+    const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
     if (key === undefined) return void this.give(player)
     this.replace(key)
+    this.#load(player, key)
+  }
+
+  #load(player: ServerPlayer, key: string, onLoaded?: () => void): void {
+    const { run, loads, log, dismiss, fields, match, owned } = this.#parts
+    const { identity } = player.who
     this.#waiting.set(key, player)
     const failed = ({ reason }: NetError) => dismiss(player, reason)
     loads.start({
@@ -135,7 +139,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
           const slot = this.give(player, key, loaded)
           slot.loaded = { key, hold, isChanged }
           slot.checkBoards(scores.map(({ board }) => board))
-          if (hasDeliveries) run.room.deliveries?.look(key)
+          if (onLoaded !== undefined) onLoaded()
+          else if (hasDeliveries) run.room.deliveries?.look(key)
         } catch (error) {
           run.add({ key, hold })
           log(refusedLine(key, player, error))
@@ -201,9 +206,11 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         const slot = this.give(player)
         this.fieldSync?.adopt(player.seat, slot)
       } else {
-        // This character begins anew, and its player leaves soon. Until then, the entity keeps its values.
-        this.give(player)
-        if (!player.who.isBot) this.#parts.dismiss(player, NOT_LOADED)
+        // The match began without characters. The player must join anew, and its `onLeave` needs the real character.
+        this.give(player).isPlaceholder = key !== undefined
+        const dismiss = () => this.#parts.dismiss(player, NOT_LOADED)
+        if (key !== undefined && !rows.has(key) && !this.#waiting.has(key)) this.#load(player, key, dismiss)
+        else if (!player.who.isBot) dismiss()
       }
     }
     for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)

@@ -55,7 +55,7 @@ export class OutboxKeys {
 
   /** Sends the request once all earlier ones with the name and key of one of its effects have ended. */
   beginTurn(turn: Turn): void {
-    for (const slot of slotsOf(turn)) this.#queues.getOrInsert(slot, []).push(turn)
+    for (const slot of slotsOf(turn)) this.#queues.set(slot, [...(this.#queues.get(slot) ?? []), turn])
     this.#sendIfFirst(turn)
   }
 

@@ -7,6 +7,8 @@ export type Attributes = Readonly<Record<string, unknown>>
 
 export interface PlayedServer {
   readonly host: PlayedHost
+  /** The machine's own `build` may already be that of its next process. */
+  readonly build: ServerHome['build']
   readonly running: ReadonlyMap<string, RoomEpoch>
   takeClient(link: Link, address: string): void
   /** Creates a room as the lobby does, and calls `onCreated` if that works. */

@@ -39,6 +39,7 @@ export interface ServerGround extends Pick<SimEnvironment, 'time' | 'trace' | 'i
 
 export class SingleServer implements PlayedProcess, PlayedServer, Accused {
   readonly index: number
+  readonly build: ServerHome['build']
   readonly shardId: string
   readonly host: RoomHost<Sim>
   readonly running = new Map<string, RoomEpoch>()
@@ -50,6 +51,7 @@ export class SingleServer implements PlayedProcess, PlayedServer, Accused {
 
   constructor(machine: ServerHome, ground: ServerGround, volume: Volume, entropy: () => number) {
     this.index = machine.index
+    this.build = machine.build
     this.shardId = `server-${machine.index}-${machine.boot}`
     this.#ground = ground
     this.#volume = volume
