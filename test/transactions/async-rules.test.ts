@@ -132,7 +132,7 @@ describe('the function that an async rule returns', () => {
   })
 
   it.each([
-    ['writes to', (room, hero) => Object.assign(hero, { mood: 7 })],
+    ['writes to', (_room, hero) => Object.assign(hero, { mood: 7 })],
     ['despawns', (room, hero) => room.despawn(hero)],
   ])("is undone if it %s an entity of its player's seat, which a new player has", async (_, write) => {
     const { ann, enter, ask, answer, has } = await shop(async ({ room, player, backend }) => {

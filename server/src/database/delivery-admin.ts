@@ -1,7 +1,7 @@
 /** The part of `server.accounts` that lists and drops deliveries. */
 import { NetError } from '@tickmesh/shared'
 import { checkOptions, parseJson } from '@tickmesh/shared/internal'
-import { senderIdOf } from '../features/deliveries/delivery-ids.ts'
+import { idempotencyKeyOf } from '../features/deliveries/delivery-ids.ts'
 import { outcomeOf, unpackEdit } from '../features/deliveries/pending-edit.ts'
 import type { Requests } from '../store/database.ts'
 import type { DeliveryEntry } from '../store/delivery-api.ts'
@@ -58,7 +58,7 @@ export function deliveryAdmin(parts: Parts, by: string): DeliveryAdmin {
     },
     async dropDelivery(account, id) {
       checked(id, 'id')
-      const entries = (await entriesOf(database, account)).filter((entry) => senderIdOf(entry.id) === id)
+      const entries = (await entriesOf(database, account)).filter((entry) => idempotencyKeyOf(entry.id) === id)
       if (entries.length === 0)
         throw new NetError(
           'BAD_ARGUMENT',
@@ -107,7 +107,7 @@ function listed({ id, owner, handler, data, state, outcome, ageMs }: DeliveryEnt
   const { name: character, id: account } = splitKey(owner)
   const { refusal } = outcomeOf(outcome)
   return {
-    id: senderIdOf(id),
+    id: idempotencyKeyOf(id),
     account,
     character,
     handler,

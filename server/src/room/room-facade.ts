@@ -320,7 +320,7 @@ export class RoomFacade {
     effects.limits.refuseIfFull({ tick: match.openTick, name, key }, checked, held)
     const queue = answering?.queue ?? (() => effects.add(match.openTick, name, checked, key, occasion))
     held.hold(checked, answering?.asker, queue)
-    match.transaction.madeLastingChange()
+    match.transaction.madeDurableChange()
   }
 
   effectsDone(key: string): Promise<void> {

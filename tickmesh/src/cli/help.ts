@@ -44,7 +44,7 @@ ${CONFIG_FLAG}
   tickmesh account go-back ID SAVE [--yes]  previews restoring an earlier save; --yes restores it
       [--character NAME] [--id TEXT]        selects one of several characters; --id is an idempotency key
   tickmesh account deliveries [ID]          lists the deliveries and edits that wait, from [--skip 100] on
-  tickmesh account drop-delivery ID KEY     gives up the delivery or edit whose id is KEY
+  tickmesh account drop-delivery ID KEY     gives up the delivery or edit KEY of the account ID
   tickmesh account board NAME               lists the accounts in a leaderboard
   tickmesh account ban|unban ID|NAME        bans a player permanently, or for [--hours 24] [--reason text]; an unknown id needs [--force]
   tickmesh account remove-score NAME ID     hides a leaderboard entry until restore-score NAME ID

@@ -9,7 +9,7 @@ const game = defineGame({
   input: {},
   entities: { hero: { fields: { gold: int(0, 100), hasHat: bool() } } },
 })
-const initial = { gold: 100, looks: { hasHat: false }, visits: 0, lastRoom: '', bag: ['rope'] }
+const initial = { gold: 100, looks: { hasHat: false }, visits: 0, lastRoom: '', bag: ['rope'], pets: [] }
 const character = defineCharacter({ initial })
 type Hooks = Rules<ShapeOf<typeof game>>
 type Hook = NonNullable<Hooks['onJoin']>
@@ -45,13 +45,13 @@ it('reports a copy that each tick writes back', { tags: ['long'] }, async () => 
   expect(await rehearse({ onJoin: copyIn, onTick })).toMatchObject({ where: 'rules.character' })
 })
 
-it('reports a list that the rules keep in a variable of their own', { tags: ['long'] }, async () => {
-  let bag: string[] = []
+it.each(['bag', 'pets'])('reports the list %s if the rules keep it in a variable', { tags: ['long'] }, async (name) => {
+  let list: string[] = []
   const onJoin: Hook = (_room, player) => {
-    bag = [...character.of(player).bag]
+    list = [...Reflect.get(character.of(player), name)]
   }
-  const onLeave: Hook = (_room, player) => character.change(player, (data) => void Object.assign(data, { bag }))
-  expect((await rehearse({ onJoin, onLeave }))?.message).toContain('over bag.')
+  const onLeave: Hook = (_room, player) => character.change(player, (data) => void Reflect.set(data, name, list))
+  expect((await rehearse({ onJoin, onLeave }))?.message).toContain(`over ${name}.`)
 })
 
 it.each<[string, Hooks]>([

@@ -49,7 +49,7 @@ export class LoadedCharacter implements Owner {
   noteChange(): void {
     const { transaction } = this.#parts.match
     this.#changedIn = transaction.serial
-    transaction.madeLastingChange()
+    transaction.madeDurableChange()
   }
 
   get isChangedInCall(): boolean {

@@ -7,7 +7,7 @@ import { checkJson } from '../characters/character-format.ts'
 
 export type { CharacterChange }
 
-const KEY_SETS = ['from', 'to', 'from,to', 'add', 'remove']
+const VALID_SHAPES = ['from', 'to', 'from,to', 'add', 'remove']
 const MAX_SHOWN = 200
 
 export function pathOf({ path }: CharacterChange): readonly string[] {
@@ -37,7 +37,9 @@ function isChange(change: unknown): boolean {
   const { path, ...rest } = change
   const names = [path].flat()
   const keys = Object.keys(rest).filter((name) => rest[name] !== undefined)
-  return names.length > 0 && names.every((name) => typeof name === 'string') && KEY_SETS.includes(keys.sort().join())
+  return (
+    names.length > 0 && names.every((name) => typeof name === 'string') && VALID_SHAPES.includes(keys.sort().join())
+  )
 }
 
 function changedAt(data: Values, change: CharacterChange, depth: number): Values {
@@ -56,7 +58,7 @@ function changed(now: unknown, { from, to, add, remove }: CharacterChange, place
     throw new NetError(
       'BAD_STATE',
       `${place} is ${shown(now)} now, but the change expects it to be ${shown(from)}.`,
-      'Change it from its present value, or add to it.',
+      'Give its present value as `from`, or use `add`.',
     )
   }
   if (typeof now === 'number' && typeof add === 'number') return now + add

@@ -105,15 +105,15 @@ export class CharacterAnswers implements OwnedAnswers {
       if (effect.stage !== 'stored' || slot?.player.seated !== true || this.#skipped.has(effect.id)) continue
       if (effect.isParked === true) continue
       const { answer } = effect
-      const name = this.#answers(effect.name) ? effect.name : renamedEffect(rules, effect.name)
-      if (!this.#answers(name)) this.#skipUnknown(effect)
+      const name = this.#hasAnsweringEffect(effect.name) ? effect.name : renamedEffect(rules, effect.name)
+      if (!this.#hasAnsweringEffect(name)) this.#skipUnknown(effect)
       else if (answer !== undefined) this.#handle(slot, { ...effect, name, answer })
       else if (!this.#called.has(effect.id)) this.#call({ ...effect, name })
     }
   }
 
   /** Whether the rules have an effect with this name, and its handler. */
-  #answers(name: string): boolean {
+  #hasAnsweringEffect(name: string): boolean {
     return handlesAnswer(this.#parts.rules, name) && !this.#deliveryNames.includes(name)
   }
 

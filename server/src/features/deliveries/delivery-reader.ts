@@ -12,7 +12,7 @@ export interface DeliveryReaderParts {
   readonly settled: SettledDeliveries
   readonly characters: Pick<RoomCharacters, 'holderOf'>
   /** A failed read must not look like an outage. The next renewal causes another. */
-  readonly unwatched: Store
+  readonly quietDatabase: Store
   /** The room's functions in `rules.answers` that get deliveries. */
   readonly handlers: readonly string[]
   readonly log: Log
@@ -53,7 +53,7 @@ export class DeliveryReader {
   }
 
   /** Reads the deliveries of the characters for which the database has more than the inbox. */
-  compare(waiting: readonly WaitingDeliveries[]): void {
+  syncWith(waiting: readonly WaitingDeliveries[]): void {
     const arrived = [...this.inbox.values()]
     for (const { key, handler, count, dropping } of waiting) {
       if (dropping !== null) this.#drop({ id: dropping, owner: key, handler, data: '' })
@@ -81,7 +81,7 @@ export class DeliveryReader {
   }
 
   #read(): void {
-    const { run, settled, characters, unwatched, handlers, onArrival } = this.#parts
+    const { run, settled, characters, quietDatabase, handlers, onArrival } = this.#parts
     if (this.#isReading || this.#keys.size === 0) return
     const slots = new Map([...this.#keys].map((key) => [key, characters.holderOf(key)]))
     this.#keys.clear()
@@ -92,7 +92,7 @@ export class DeliveryReader {
     const keys = [...slots].flatMap(([key, slot]) => (slot === undefined ? [] : key))
     if (keys.length === 0) return
     this.#isReading = true
-    unwatched.ask('readDeliveries', { run: run.id, keys, handlers, except, limit: PAGE }, (answer) => {
+    quietDatabase.ask('readDeliveries', { run: run.id, keys, handlers, except, limit: PAGE }, (answer) => {
       this.#isReading = false
       const deliveries = answer.ok ? answer.result : []
       for (const delivery of deliveries) {

@@ -18,7 +18,7 @@ import type { LoadedCharacter } from '../characters/loaded-character.ts'
 import type { RoomCharacters } from '../characters/room-characters.ts'
 import type { SavedField } from '../characters/saved-fields.ts'
 import { differences, withChanges } from './admin-character-edits.ts'
-import { senderIdOf } from './delivery-ids.ts'
+import { idempotencyKeyOf } from './delivery-ids.ts'
 import { type ArrivedDelivery, DeliveryReader, type DeliveryReaderParts } from './delivery-reader.ts'
 import { appliedEdit, changesOf, refusedEdit, unpackEdit } from './pending-edit.ts'
 import type { TriedDeliveries, TriedDelivery } from './tried-deliveries.ts'
@@ -102,7 +102,7 @@ export class RoomDeliveries implements RoomFeature {
     const { id, handler, data } = delivery
     this.#parts.triedDeliveries.add(this.#parts.match.tick, delivery)
     if (handler === undefined) return this.#applyEdit(delivery, slot)
-    const given = { id, name: handler, data: parseJson(data), answer: packDelivery(senderIdOf(id)) }
+    const given = { id, name: handler, data: parseJson(data), answer: packDelivery(idempotencyKeyOf(id)) }
     return this.#parts.answers?.call(given, slot.player) === true ? { id, state: 'applied' } : undefined
   }
 

@@ -6,7 +6,7 @@ import { OWNED_EFFECTS } from '../../room/state/owned-effects-state.ts'
 import type { Rows } from '../../room/state/replicated-state-api.ts'
 import { type CharacterDelivery, SETTLED_DELIVERIES } from '../../room/state/settled-deliveries-state.ts'
 import type { Content, RowChange } from '../../store/store-api.ts'
-import { senderIdOf } from './delivery-ids.ts'
+import { idempotencyKeyOf } from './delivery-ids.ts'
 import { OwnedRows } from './owned-rows.ts'
 import { outcomeOf } from './pending-edit.ts'
 
@@ -23,7 +23,7 @@ export class SettledDeliveries extends OwnedRows<CharacterDelivery> {
     if (content === undefined || settled.length === 0) return content
     // Only edits have an outcome. The character's history keeps the state before an edit.
     const edit = settled.findLast(({ state, outcome }) => state === 'applied' && outcome !== undefined)
-    return { ...content, ...(edit && { edit: senderIdOf(edit.id) }), settled }
+    return { ...content, ...(edit && { edit: idempotencyKeyOf(edit.id) }), settled }
   }
 
   confirmed(rows: readonly RowChange[]): void {

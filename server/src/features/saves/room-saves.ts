@@ -54,7 +54,7 @@ interface SessionParts {
   isHandledOnServer(handler: string): boolean
   readonly database: Store
   /** The same, for a request whose failure is no outage. */
-  readonly unwatched: Store
+  readonly quietDatabase: Store
 }
 
 const LOST: CloseReason = {

@@ -85,7 +85,7 @@ export class SaveSender {
     }
     this.#run(attempt, this.#textOf(attempt.world), (data) => {
       this.#host.after(WHOLE_MS, giveUp)
-      this.#save(attempt, this.#host.unwatched ?? this.#host.database, { version: WHOLE, data }, giveUp)
+      this.#save(attempt, this.#host.quietDatabase ?? this.#host.database, { version: WHOLE, data }, giveUp)
     })
   }
 

@@ -7,7 +7,7 @@ import type { Content, Store } from '../../store/store-api.ts'
 export interface SaveSessionHost {
   readonly database: Store
   /** The same, for a request whose failure is no outage. */
-  readonly unwatched?: Store
+  readonly quietDatabase?: Store
   nowMs(): number
   after(ms: number, run: () => void): void
   drawId(): string
@@ -29,7 +29,7 @@ export interface SaveSessionRoom {
   /** Must remove this player, whose account is erased. */
   onErased?(playerId: string): void
   /** Finds the deliveries of the room's characters. */
-  readonly deliveries?: { look(key: string): void; compare(waiting: readonly WaitingDeliveries[]): void } | undefined
+  readonly deliveries?: { look(key: string): void; syncWith(waiting: readonly WaitingDeliveries[]): void } | undefined
   /** Must write the rows that were written without content. */
   beforeSave(): void
   /** Moves the room's effects into the outbox with the next save. Undefined if it has none. */

@@ -114,13 +114,13 @@ export class Saves {
       drawId,
     })
     this.blamed = new BlamedRows(store, log)
-    const unwatched = new Database(store, timer, () => {})
+    const quietDatabase = new Database(store, timer, () => {})
     const runs = () => [...this.#runs.keys()].flatMap(({ id }) => id ?? [])
-    this.absentShards = new AbsentShards({ database: unwatched, log, mayAct, runs, nowMs: () => timer.nowMs() })
+    this.absentShards = new AbsentShards({ database: quietDatabase, log, mayAct, runs, nowMs: () => timer.nowMs() })
     this.#host = {
       blamed: this.blamed,
       database: this.database,
-      unwatched,
+      quietDatabase,
       region: options.region,
       mayAct,
       nowMs: () => timer.nowMs(),
@@ -223,9 +223,9 @@ export class Saves {
     const allFields = () =>
       this.games.filter(({ rules }) => rules.character?.definition === definition).flatMap(savedFieldsOf)
     const isHandledOnServer = (name: string) => this.games.some(({ rules }) => deliveryNamesOf(rules).includes(name))
-    const { unwatched = database } = this.#host
+    const { quietDatabase = database } = this.#host
     return new RoomSaves(
-      { run, loads, owned, settled, allFields, isHandledOnServer, database, unwatched },
+      { run, loads, owned, settled, allFields, isHandledOnServer, database, quietDatabase },
       parts,
       lasts ? this.worlds : undefined,
       home,
@@ -334,6 +334,6 @@ export class Saves {
       if (run !== undefined) this.#runs.get(run)?.wanted(row)
     }
     for (const id of new Set(deliveries.map(({ run }) => run)))
-      byId.get(id)?.room.deliveries?.compare(deliveries.filter(({ run }) => run === id))
+      byId.get(id)?.room.deliveries?.syncWith(deliveries.filter(({ run }) => run === id))
   }
 }

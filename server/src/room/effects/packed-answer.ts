@@ -19,7 +19,7 @@ export class PackedAnswer {
 }
 
 /** What a handler, and a crash file, get of a delivery in place of a result: the `id` that its sender gave it. */
-export const packDelivery = (senderId: string) => JSON.stringify({ delivery: senderId })
+export const packDelivery = (idempotencyKey: string) => JSON.stringify({ delivery: idempotencyKey })
 
 export function unpackAnswer(json: string): { id?: string; result: unknown; refusal: NetError | undefined } {
   const outcome = parseJson(json)

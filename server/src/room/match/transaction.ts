@@ -16,7 +16,7 @@ interface Listeners {
   /** Gets the error if an undo or a held action throws. The call is then neither done nor undone, so the room must fail. */
   onFault?: ((error: unknown) => void) | undefined
   /** Called when a call changes saved data or queues an effect. Both outlast the match. */
-  onLastingChange?: Action | undefined
+  onDurableChange?: Action | undefined
 }
 
 export class Transaction {
@@ -110,8 +110,8 @@ export class Transaction {
   }
 
   /** Call this when the rules change saved data or queue an effect. */
-  madeLastingChange(): void {
-    if (this.#depth > 0 && !this.#isEnding) this.listeners.onLastingChange?.()
+  madeDurableChange(): void {
+    if (this.#depth > 0 && !this.#isEnding) this.listeners.onDurableChange?.()
   }
 
   /** Runs the functions of `beforeEnd`. */

@@ -71,7 +71,7 @@ export class RpcResponder {
     }
     try {
       const result = this.hookRunner.transact(asked.player, run, options)
-      if (result instanceof Promise) this.defer(asked, result, (rest) => this.call(asked, rest))
+      if (result instanceof Promise) this.defer(asked, result, (continuation) => this.call(asked, continuation))
       else if (saved === undefined) send()
       // The call has counted, so it must not be reported as failed. If the save fails, the room has moved or is lost.
       else
@@ -85,11 +85,11 @@ export class RpcResponder {
     }
   }
 
-  private defer({ name, player }: Asked, promise: Promise<unknown>, next: (rest: Continuation) => void): void {
+  private defer({ name, player }: Asked, promise: Promise<unknown>, next: (continuation: Continuation) => void): void {
     player.messages.unanswered++
-    const resume = (rest: Continuation): void => {
+    const resume = (continuation: Continuation): void => {
       player.messages.unanswered--
-      next(rest)
+      next(continuation)
     }
     this.hookRunner.defer(promise, { name: `messages.${name}`, player, resume })
   }

@@ -99,7 +99,7 @@ export class CommandDispatcher {
   /** If the tick's steps are undone, their next run calls the command again. So only a commit continues it. */
   private defer(promise: Promise<unknown>, name: string): void {
     const { hookRunner, match } = this
-    const resume = (rest: Continuation) => hookRunner.call(name, undefined, rest)
+    const resume = (continuation: Continuation) => hookRunner.call(name, undefined, continuation)
     match.transaction.onCommit(() => hookRunner.defer(promise, { name, resume }))
   }
 }

@@ -19,7 +19,7 @@ interface CallOptions {
   /** Gets the function's result, unless that is a promise, as a part of its transaction. */
   readonly finish?: (result: unknown) => void
   /** Called when the function changes saved data or queues an effect. */
-  readonly onLastingChange?: () => void
+  readonly onDurableChange?: () => void
   /** Called at the commit, if the function has called `room.save()`. */
   readonly onSave?: (saved: Promise<void>) => void
 }
@@ -32,11 +32,11 @@ export interface DeferredCall {
   readonly name: string
   readonly player?: ServerPlayer | undefined
   /** Runs the rest as a call. */
-  resume(rest: Continuation): void
+  resume(continuation: Continuation): void
   /** If this returns false, the rest does not run. */
   isWanted?(): boolean
   /** For `onCreate` and `onRestore`: the ticks wait for them, so they cannot wait for a tick. */
-  readonly holdsTicks?: boolean
+  readonly resumesWithoutTick?: boolean
 }
 
 export class HookRunner {
@@ -84,7 +84,7 @@ export class HookRunner {
     this.handle = handle
     this.backOff = new BackOff(match.game.tickRate)
     const { listeners } = match.transaction
-    listeners.onLastingChange = () => this.callOptions?.onLastingChange?.()
+    listeners.onDurableChange = () => this.callOptions?.onDurableChange?.()
     listeners.onEntityWrite = (owner) => this.checkSeat(owner, 'a write to an entity')
     if (!options.development) return
     listeners.onFirstWrite = () => {
@@ -150,7 +150,7 @@ export class HookRunner {
         if (!this.hasEnded && call.isWanted?.() !== false) call.resume(() => runContinuation(outcome))
         else this.discard(outcome, call, beganAfterEnd)
       }
-      if (this.hasEnded || call.holdsTicks === true) return resume()
+      if (this.hasEnded || call.resumesWithoutTick === true) return resume()
       this.due.push(resume)
       this.handle.wake()
     })
@@ -167,7 +167,11 @@ export class HookRunner {
     this.resumeDue()
   }
 
-  private discard(outcome: PromiseSettledResult<unknown>, { name, player }: DeferredCall, beganAfterEnd: boolean): void {
+  private discard(
+    outcome: PromiseSettledResult<unknown>,
+    { name, player }: DeferredCall,
+    beganAfterEnd: boolean,
+  ): void {
     if (outcome.status === 'rejected') return this.failed(name, outcome.reason, player)
     if (typeof outcome.value !== 'function' || !this.hasEnded) return
     if (beganAfterEnd) return this.failed(name, roomEndedBeforeHookError(), player)
@@ -195,7 +199,7 @@ export class HookRunner {
 
   // A function of its own: with its closure, `callOnTick` would allocate memory in every tick.
   private deferOnTick(promise: Promise<unknown>): void {
-    this.defer(promise, { name: 'onTick', resume: (rest) => this.callOnTick(rest) })
+    this.defer(promise, { name: 'onTick', resume: (continuation) => this.callOnTick(continuation) })
   }
 
   /** Calls a function such as `onLeave`, whose occasion does not return. If it throws, it is undone and reported. */
@@ -203,7 +207,7 @@ export class HookRunner {
     try {
       const result = this.transact(player, () => run(this.rules, this.room))
       if (result instanceof Promise)
-        this.defer(result, { name, player, resume: (rest) => this.call(name, player, rest) })
+        this.defer(result, { name, player, resume: (continuation) => this.call(name, player, continuation) })
     } catch (error) {
       this.failed(name, error, player)
     }

@@ -42,8 +42,12 @@ export class LifecycleHooks {
     const result = this.#hooks.transact(undefined, run)
     if (!(result instanceof Promise)) return undefined
     return new Promise((resolve) => {
-      const resume = async (rest: Continuation) => this.#call(name, rest)
-      this.#hooks.defer(result, { name, holdsTicks: true, resume: (rest) => resolve(resume(rest)) })
+      const resume = async (continuation: Continuation) => this.#call(name, continuation)
+      this.#hooks.defer(result, {
+        name,
+        resumesWithoutTick: true,
+        resume: (continuation) => resolve(resume(continuation)),
+      })
     })
   }
 }

@@ -60,7 +60,7 @@ export class TickTimers implements StateOwner {
   readonly state = TIMERS
   /** Sorted by when they are due. The next timer is at the end. */
   private readonly waiting: LiveTimer[] = []
-  /** One-off timers whose `async` function waits. They have changed nothing yet, so they stay in the copies. */
+  /** One-off timers whose `async` function waits. They have changed nothing yet, so journals and standbys keep them. */
   private readonly awaited = new Set<LiveTimer>()
   /** The timers in `waiting` and `awaited`. */
   private readonly byId = new Map<number, LiveTimer>()
@@ -191,9 +191,9 @@ export class TickTimers implements StateOwner {
     this.hooks.defer(promise, {
       name: `timers.${timer.name}`,
       isWanted: () => this.byId.get(timer.id) === timer,
-      resume: (rest) => {
+      resume: (continuation) => {
         this.awaited.delete(timer)
-        this.perform(timer, rest)
+        this.perform(timer, continuation)
       },
     })
   }

@@ -13,7 +13,7 @@ interface Join {
 }
 
 interface JoinOutcome {
-  resume(player: ServerPlayer, rest: Continuation): void
+  resume(player: ServerPlayer, continuation: Continuation): void
   refuse(player: ServerPlayer, error: unknown): void
 }
 
@@ -59,7 +59,7 @@ export class PendingJoins {
       player,
       // If the connection has ended, the player leaves as soon as that is reported.
       isWanted: () => this.joins.has(player) && player.connection.isOpen,
-      resume: (rest) => this.outcome.resume(player, rest),
+      resume: (continuation) => this.outcome.resume(player, continuation),
     })
   }
 

@@ -97,7 +97,7 @@ export class Seats {
     this.parts = parts
     this.options = options
     this.pendingJoins = new PendingJoins(hooks, {
-      resume: (player, rest) => this.runJoin(player, rest),
+      resume: (player, continuation) => this.runJoin(player, continuation),
       refuse: (player, error) => this.refuse(player, error),
     })
     this.disconnected = new DisconnectedPlayers(hooks, options.clock)
@@ -351,7 +351,7 @@ export class Seats {
     this.showToRules(player)
     let result: unknown
     try {
-      result = hooks.transact(player, run, { onLastingChange: () => chargeJoin(player, match.transaction) })
+      result = hooks.transact(player, run, { onDurableChange: () => chargeJoin(player, match.transaction) })
     } catch (error) {
       return this.refuse(player, error)
     }

@@ -116,7 +116,7 @@ function editsOf(value: unknown, path: readonly string[] = []): Edit[] {
   if (typeof value === 'number') return [{ path, add: value > 0 ? -1 : 1 }]
   if (typeof value === 'boolean') return [{ path, from: value, to: !value }]
   if (typeof value === 'string') return [{ path, from: value, to: `${value}x` }]
-  if (Array.isArray(value)) return value.length === 0 ? [] : [{ path, remove: value.at(-1) }]
+  if (Array.isArray(value)) return [value.length === 0 ? { path, from: [], to: ['x'] } : { path, remove: value.at(-1) }]
   return isRecord(value) ? Object.entries(value).flatMap(([name, inner]) => editsOf(inner, [...path, name])) : []
 }
 
