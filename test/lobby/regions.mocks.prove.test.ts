@@ -72,8 +72,10 @@ function start(region: keyof typeof regions, maxRooms = 10) {
       const room = host.rooms.get(from)
       const [player] = room?.players.values() ?? []
       if (room === undefined || player === undefined) throw new Error(`the room ${from} has no player in ${region}`)
-      purse.change(player, (data) => void data.gold--)
-      room.travel(player, { room: to })
+      room.call(() => {
+        purse.change(player, (data) => void data.gold--)
+        room.travel(player, { room: to, noRefund: true })
+      })
     },
   }
 }

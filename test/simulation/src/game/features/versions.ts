@@ -22,13 +22,14 @@ export const versions: MakeFeature = (stage) => ({
   rules({ machine: { build } }) {
     const { takes } = buildOf(build)
     const mark = markOf(build)
+    // Only with saved seats does a sleeping world have heroes. A build must not refuse it for good.
+    const isChoosy = takes === 'some' && !stage.has('saved-seats')
     return {
       upgrade: takes !== 'none' && {
         ...(stage.has('levels') && { level: lowered }),
         entities: {
-          // A sleeping world has no heroes, so no build refuses it for good.
           hero(_old, { luck }) {
-            if (takes === 'some' && luck % 4 === 1) throw new Error('this build takes no match with such luck')
+            if (isChoosy && luck % 4 === 1) throw new Error('this build takes no match with such luck')
           },
           table(_old, table) {
             table.mark = mark
