@@ -7,6 +7,7 @@ import type { ViewOf } from '@tickmesh/shared'
 import type { ClientSession } from '../../play/client-session.ts'
 import { markOf } from '../builds.ts'
 import { differs, type MakeFeature } from '../feature.ts'
+import type { FeatureContext } from '../feature-context.ts'
 import { BADGE, KEPT, type Sim } from '../schema.ts'
 
 const TALK_MS = { usual: 700, calm: 8_000 }
@@ -74,7 +75,7 @@ export const core: MakeFeature = (stage) => ({
       say(room, player, { number, after }) {
         const hero = room.world.hero.ownedBy(player.seat)
         if (hero === undefined) return
-        if ((hero.said < after || hero.said >= number) && stage.matches.of(room.id)?.setBacks === 0)
+        if ((hero.said < after || hero.said >= number) && !wasSetBack(stage, room.id))
           stage.accuse('message out of turn', `${room.id} ${player.id}: ${number} after ${hero.said}`)
         hero.said = number
       },
@@ -115,6 +116,12 @@ export const core: MakeFeature = (stage) => ({
     }),
   ],
 })
+
+/** Saved seats outlast a match, and so does what a set-back has taken from them. */
+function wasSetBack(stage: FeatureContext, room: string): boolean {
+  const records = stage.matches.all.filter((match) => match.room === room)
+  return records.slice(stage.has('saved-seats') ? 0 : -1).some(({ setBacks }) => setBacks > 0)
+}
 
 function miscounted(page: ClientSession): string[] {
   const { room, counts, refused } = page

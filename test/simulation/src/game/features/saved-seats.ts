@@ -8,9 +8,10 @@
  */
 import type { Room } from '@tickmesh/server'
 import { comesTrue } from '../../pass-time.ts'
-import { differs, type MakeFeature } from '../feature.ts'
+import { differs, type Feature, type MakeFeature, merge } from '../feature.ts'
 import type { FeatureContext } from '../feature-context.ts'
 import type { Sim } from '../schema.ts'
+import { Fence } from './fence.ts'
 import { isRanked } from './ranked.ts'
 
 export const SAVED_GRACE_MS = 3_600_000
@@ -26,13 +27,21 @@ const idsIn = ({ players }: Room<Sim>) => [...players.values()].map(({ id }) => 
 export const savedSeats: MakeFeature = (stage) => {
   const counts = { leaves: 0, wokenSeats: 0, sleptSeats: 0 }
   const lostMatches = new Map<string, number>()
+  const fence = new Fence(stage, setBack)
   let beganMs = 0
   const rooms = () => stage.running().filter(({ id }) => savesSeats(stage, id))
   const pages = () => stage.pages().filter(({ room }) => savesSeats(stage, room.id))
   const seats = () =>
     pages().map(({ account, id, room }) => [account, id, room.seat, room.debug.server.hero.ownedBy(room.seat)?.id])
 
-  return {
+  /** The world goes back to its last save, and its players get their seats as they were then. */
+  function setBack(room: string): void {
+    const match = stage.matches.of(room)
+    if (match !== undefined) match.setBacks++
+    for (const player of stage.players) player.setBack(room)
+  }
+
+  const feature: Feature = {
     rules: () => ({
       lasting: (id) => savesSeats(stage, id),
       onCreate(room) {
@@ -51,22 +60,23 @@ export const savedSeats: MakeFeature = (stage) => {
       onRestore(room) {
         if (!stage.matches.isWaking(room.id)) return
         counts.wokenSeats += room.players.size
-        // A lost match goes back to its last save, and its players get their seats as they were then.
         const lost = stage.matches.all.filter((match) => match.room === room.id && match.over === 'lost').length
-        if (lost > (lostMatches.get(room.id) ?? 0)) for (const player of stage.players) player.setBack(room.id)
+        if (lost > (lostMatches.get(room.id) ?? 0)) setBack(room.id)
         lostMatches.set(room.id, lost)
       },
     }),
     began() {
       beganMs = stage.time.now()
     },
-    whatIsWrong: () =>
-      rooms().flatMap((room) => {
+    whatIsWrong() {
+      fence.excuseRefused()
+      return rooms().flatMap((room) => {
         const present = idsIn(room)
         const isExcused = (id: string) => !present.includes(id) && stage.failures.unpaid.has(id)
         const owed = room.attributes.seated.filter((id) => !isExcused(id))
         return differs(`the list of seats without an onLeave in ${room.id}`, owed.sort(), present.sort())
-      }),
+      })
+    },
     async tryLast({ recover }) {
       const before = seats()
       // The client gives up its reconnect, and the player joins again.
@@ -85,4 +95,5 @@ export const savedSeats: MakeFeature = (stage) => {
     },
     counts: () => ({ ...counts }),
   }
+  return merge([fence.feature, feature]) as Feature
 }

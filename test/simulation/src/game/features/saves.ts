@@ -5,7 +5,6 @@
  * - An act whose answer has reached its player is in the database at the end, unless its run was deleted, its match was
  *   set back, or a backup was restored.
  * - If the answer waited for `room.save()`, only a restored backup may undo the act.
- * - The fence closes a running match only for the same three reasons.
  * - A match keeps its rows while the shard with its journal is down, however long that takes.
  * - The town wakes in a state that it has had. A full character does not end its room. No rival takes a traveller's
  *   seat.
@@ -14,13 +13,12 @@
  */
 import type { Rules } from '@tickmesh/server'
 import { NetError } from '@tickmesh/shared'
-import type { SaveSession } from '../../../../../server/src/features/saves/save-session.ts'
 import { coinsOn, purseIn } from '../../../../restart/coin-census.ts'
 import { coinRules, hasAct, OUTCOMES, TOWN } from '../../../../restart/coin-game.ts'
 import type { ClientSession } from '../../play/client-session.ts'
-import { matchKey } from '../../play/excuses.ts'
-import { differs, type MakeFeature } from '../feature.ts'
+import { differs, type Feature, type MakeFeature, merge } from '../feature.ts'
 import type { Sim } from '../schema.ts'
+import { Fence } from './fence.ts'
 import { characterOf } from './inventory.ts'
 
 const ACT_MS = { usual: 400, calm: 3_000 }
@@ -30,27 +28,16 @@ const PAUSE_ACTS = 10
 /** Short, so that the town often falls asleep. */
 const ROOM_IDLE_MS = 500
 
-/** Whether the database has refused the run. Its session misses that if another process has sent the last save. */
-function isRefused({ id = '', state }: SaveSession, ended: ReadonlySet<string>, refused: ReadonlySet<string>): boolean {
-  return state === 'lost' || (ended.has(id) && refused.has(id))
-}
-
 export const saves: MakeFeature = (stage) => {
   const { database } = stage
   if (database === undefined) throw new Error('this feature needs a database.')
   const counts = { trades: 0, drops: 0, pickUps: 0, durableActs: 0, townSleeps: 0 }
-  const losses = { roomsFenced: 0, actsUndone: 0 }
+  const fence = new Fence(stage)
+  let actsUndone = 0
   const accepted: { readonly account: string; readonly act: number; readonly isDurable: boolean }[] = []
   const lastActs = new Map<string, number>()
   /** Says which run has applied each act. The key is the player's account and the act's number. */
   const runOfAct = new Map<string, string>()
-  /** Runs whose room has ended. A standby may end it once more, and only one of the last saves counts. */
-  const ended = new Set<string>()
-  const runs = new WeakMap<object, SaveSession>()
-  const sessions: { readonly key: string; readonly run: SaveSession }[] = []
-  const mayGoBack = (run: string) =>
-    [database.deleted, database.undone, stage.matches.runsSetBack].some((all) => all.has(run)) ||
-    sessions.some((one) => one.run.id === run && stage.matches.excuses.for(one.key, 'saves') !== undefined)
 
   function act({ room, account }: ClientSession, isDurable: boolean): void {
     const act = (lastActs.get(account) ?? 0) + 1
@@ -69,37 +56,18 @@ export const saves: MakeFeature = (stage) => {
     )
   }
 
-  return {
-    expectedErrors: ['run-lost'],
-    began({ id, match, saves, forRules }) {
-      if (saves === undefined) return
-      runs.set(forRules, saves.run)
-      sessions.push({ key: matchKey(id, match.seeds.publicSeed), run: saves.run })
-    },
-    host: ({ options, roomNamed }) => ({
-      roomIdleMs: ROOM_IDLE_MS,
-      log(line) {
-        options.log(line)
-        if (line.event !== 'run-lost') return
-        const run = roomNamed(line.room ?? '')?.saves?.run.id ?? ''
-        losses.roomsFenced++
-        for (const { id } of roomNamed(line.room ?? '')?.seats.players ?? []) stage.dismissed.add(id)
-        if (!mayGoBack(run) && !ended.has(run))
-          stage.accuse('fence closed a sound match', `${line.room}: ${run} was neither deleted nor set back`)
-      },
-    }),
+  const feature: Feature = {
+    host: (shard) => ({ ...fence.feature.host?.(shard), roomIdleMs: ROOM_IDLE_MS }),
     rules({ machine }) {
       const coins = coinRules(characterOf(machine.build), (room, account, act) =>
-        runOfAct.set(`${account} ${act}`, runs.get(room)?.id ?? ''),
+        runOfAct.set(`${account} ${act}`, fence.runs.get(room)?.id ?? ''),
       )
       return {
         ...(coins as unknown as Rules<Sim>),
         ...(stage.has('interest') && { interest: { always: ['coin'] } }),
         onDispose(room) {
-          const run = runs.get(room)
-          if (run?.id === undefined || run.state === 'lost') return
-          ended.add(run.id)
-          if (room.id === TOWN) counts.townSleeps++
+          const run = fence.runs.get(room)
+          if (room.id === TOWN && run?.id !== undefined && run.state !== 'lost') counts.townSleeps++
         },
       }
     },
@@ -113,9 +81,7 @@ export const saves: MakeFeature = (stage) => {
     },
     whatIsWrong() {
       database.forgetShardsBut(stage.machines.map(({ self }) => self.name))
-      for (const { key, run } of sessions)
-        if (isRefused(run, ended, database.refused) && mayGoBack(run.id ?? ''))
-          stage.matches.excuses.add(key, 'refused by the database')
+      fence.excuseRefused()
       const [{ rows }, rooms, purse] = [database, stage.running(), characterOf(stage.machines[0]?.build)]
       const seated = rooms.flatMap(({ players }) => [...players.values()])
       const ground = rows.filter(({ key }) => key.startsWith('room:')).flatMap((row) => database.census.coinsIn(row))
@@ -129,10 +95,11 @@ export const saves: MakeFeature = (stage) => {
       for (const { account, act, isDurable } of accepted) {
         if (hasAct(purseIn(database.rows, account), act)) continue
         const run = runOfAct.get(`${account} ${act}`) ?? ''
-        if (isDurable ? database.undone.has(run) : mayGoBack(run)) losses.actsUndone++
+        if (isDurable ? database.undone.has(run) : fence.mayGoBack(run)) actsUndone++
         else stage.accuse(`${isDurable ? 'durable' : 'accepted'} act lost`, `${act} of ${account} in ${run}`)
       }
     },
-    counts: () => ({ ...counts, ...database.counts, ...losses, actsAccepted: accepted.length }),
+    counts: () => ({ ...counts, ...database.counts, roomsFenced: fence.roomsFenced, actsUndone, actsAccepted: accepted.length }),
   }
+  return merge([fence.feature, feature]) as Feature
 }
