@@ -44,7 +44,7 @@ function actsOn(store: Store, sql: (text: string) => unknown) {
       await ask('endRun', { run, save: 'a' })
     },
     ban: (subject: string, ms: number | null) => ask('ban', { subject, ms, reason: '' }),
-    banned: async () => (await ask('bans', { revision: '' }))?.bans.map(({ subject }) => subject).sort(),
+    banned: async () => (await ask('bans', { revision: '' })).bans?.map(({ subject }) => subject).sort(),
   }
 }
 

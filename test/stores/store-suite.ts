@@ -411,17 +411,17 @@ export function storeSuite(store: () => Store): void {
       await ask('ban', { subject, ms, reason: 'spam' })
     await vi.waitFor(async () => expect(await banOf('short')).toBeNull(), { interval: 2 })
     expect((await banOf('long'))?.ms).toBeCloseTo(3_600_000, -6)
-    const { revision = '', bans } = (await ask('bans', { revision: '' })) ?? {}
+    const { revision, bans } = await ask('bans', { revision: '' })
     expect(bans).toContainEqual({ subject: 'ever', ms: null, reason: 'spam' })
-    expect(await ask('bans', { revision })).toBeNull()
+    expect(await ask('bans', { revision })).toEqual({ revision, nowMs: expect.any(Number) })
     await ask('ban', { subject: 'ever', ms: 0, reason: '' })
-    expect((await ask('bans', { revision }))?.bans.map(({ subject }) => subject)).not.toContain('ever')
+    expect((await ask('bans', { revision })).bans?.map(({ subject }) => subject)).not.toContain('ever')
   })
 
   it('an erasure changes the revision of the bans, and each server can ask whom it has hit', async () => {
-    const { revision = '' } = (await ask('bans', { revision: '' })) ?? {}
+    const { revision } = await ask('bans', { revision: '' })
     await ask('deleteAccount', { account: 'forgotten' })
-    expect(await ask('bans', { revision })).not.toBeNull()
+    expect(await ask('bans', { revision })).toHaveProperty('bans')
     const erasures = await ask('erasures', { accounts: ['never erased', 'forgotten'] })
     expect(erasures).toEqual([{ account: 'forgotten', atMs: expect.any(Number), agoMs: expect.any(Number) }])
   })

@@ -38,7 +38,7 @@ export function checked(text: unknown, what = 'account'): string {
 
 /** A server that has only a file of bans can read these two, too. */
 export async function readBans(database: Requests): Promise<readonly Ban[]> {
-  const { bans = [] } = (await database.request('bans', { revision: '' })) ?? {}
+  const { bans = [] } = await database.request('bans', { revision: '' })
   return bans.toSorted((a, b) => (a.subject < b.subject ? -1 : 1))
 }
 

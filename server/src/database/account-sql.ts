@@ -173,6 +173,7 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
     parameters: { revision: 'text' },
     isDurable: false,
     steps: [
+      { as: 'clock', sql: 'SELECT :now AS ms' },
       {
         as: 'changed',
         sql: `SELECT value FROM tickmesh_meta WHERE name = 'ban_revision' AND value <> :revision`,
@@ -180,7 +181,10 @@ export const ACCOUNT_SQL: Transactions<keyof AccountOperations> = {
       },
       { as: 'bans', sql: ACTIVE_BANS },
     ],
-    result: ({ changed, bans }) =>
-      bans === undefined ? null : { revision: String(changed?.[0]?.value), bans: typed(bans) },
+    result: ({ clock, changed, bans }, { revision }) => ({
+      nowMs: Number(clock?.[0]?.ms),
+      revision: String(changed?.[0]?.value ?? revision),
+      ...(bans && { bans: typed<Ban>(bans) }),
+    }),
   },
 }

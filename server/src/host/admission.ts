@@ -335,7 +335,8 @@ export class Admission {
     // A client that has sent no secret at all is a guest for as long as it has its seat.
     const identity = isBot ? undefined : (checked ?? { id, isGuest: true })
     const guestId = accountOf(identity) ? undefined : localGuest?.id
-    const joinedMs = this.options.wallMs()
+    // Erasures are dated by the database's clock. The seat may move to a machine whose clock differs from this one's.
+    const joinedMs = this.bans.stored?.polledMs ?? this.options.wallMs()
     return { id, identity, guestId, joinedMs, ...withPass(options), isBot, botIndex, pass, permit, ...of }
   }
 

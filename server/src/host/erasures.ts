@@ -20,7 +20,6 @@ interface ErasuresParts {
   readonly clients: Iterable<Client>
   readonly rooms: ReadonlyMap<string, ServerRoom>
   readonly clock: { nowMs(): number }
-  wallMs(): number
 }
 
 const ERASED: CloseReason = { code: 'REPLACED', message: ACCOUNT_ERASED }
@@ -63,20 +62,21 @@ export class Erasures {
   }
 
   #remove(erasures: readonly Erasure[]): void {
-    const { clients, rooms, clock, wallMs } = this.#parts
-    const agoMsOf = new Map(erasures.map(({ account, agoMs }) => [account, agoMs]))
-    function isErased(identity: unknown, presentMs: number): boolean {
-      const agoMs = agoMsOf.get(accountOf(identity) ?? '')
-      return agoMs !== undefined && agoMs <= presentMs
-    }
+    const { clients, rooms, clock } = this.#parts
+    const byAccount = new Map(erasures.map((erasure) => [erasure.account, erasure]))
+    const erasureOf = (identity: unknown) => byAccount.get(accountOf(identity) ?? '')
     for (const { seats, time } of rooms.values())
       for (const { who, connection } of [...seats.players]) {
-        if (!isErased(who.identity, wallMs() - (who.joinedMs ?? Number.NEGATIVE_INFINITY))) continue
+        const erasure = erasureOf(who.identity)
+        if (erasure === undefined || (who.joinedMs ?? Number.NEGATIVE_INFINITY) > erasure.atMs) continue
         time.handle.markActive()
         connection.end(ERASED)
       }
-    for (const client of clients)
-      if (isErased(client.identity, clock.nowMs() - client.openedMs)) client.drop(ERASED.code, ERASED.message)
+    for (const client of clients) {
+      const erasure = erasureOf(client.identity)
+      if (erasure !== undefined && erasure.agoMs <= clock.nowMs() - client.openedMs)
+        client.drop(ERASED.code, ERASED.message)
+    }
   }
 }
 

@@ -131,7 +131,7 @@ export class RoomHost<S extends Shape = Shape> {
       preMigration,
       joinQueue,
     })
-    if (options.saves !== undefined) this.followDatabase(options.saves, wallMs)
+    if (options.saves !== undefined) this.followDatabase(options.saves)
     options.keeper?.attach((reason) => this.vacate(reason))
     this.door = {
       games,
@@ -153,9 +153,9 @@ export class RoomHost<S extends Shape = Shape> {
   }
 
   /** Puts its bans and erasures in force. */
-  private followDatabase(saves: NonNullable<HostOptions['saves']>, wallMs: () => number): void {
+  private followDatabase(saves: NonNullable<HostOptions['saves']>): void {
     const people = { clients: this.sessions, rooms: this.runner.rooms }
-    const erasures = new Erasures({ ...people, database: saves.database, wallMs, clock: this.options.timer })
+    const erasures = new Erasures({ ...people, database: saves.database, clock: this.options.timer })
     const stored = saves.readBans()
     stored.onRead = (hasChanged) => erasures.check(hasChanged)
     this.bans.follow(stored)

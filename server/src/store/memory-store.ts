@@ -357,7 +357,7 @@ export class MemoryStore implements Store {
     },
     bans: (given) => {
       const revision = String(this.#banRevision)
-      return given.revision === revision ? null : { revision, bans: this.#activeBans() }
+      return { nowMs: this.#nowMs(), revision, ...(given.revision !== revision && { bans: this.#activeBans() }) }
     },
     board: ({ board, limit, account }) => {
       const banned = new Set(this.#activeBans().map(({ subject }) => subject))

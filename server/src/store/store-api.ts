@@ -373,8 +373,12 @@ export interface AccountOperations {
   erasures(given: { readonly accounts: readonly string[] }): readonly Erasure[]
   /** Replaces the subject's ban. With 0 ms, it lifts it. */
   ban(given: Ban): null
-  /** Returns all bans that have not expired, or null if there was no change and no erasure since `revision`. Begin with ''. */
-  bans(given: { readonly revision: string }): { readonly revision: string; readonly bans: readonly Ban[] } | null
+  /** `bans` has all that have not expired, unless there was no change and no erasure since `revision`. Begin with ''. */
+  bans(given: { readonly revision: string }): {
+    readonly nowMs: number
+    readonly revision: string
+    readonly bans?: readonly Ban[]
+  }
 }
 
 export interface Rating {

@@ -25,6 +25,8 @@ const CENTURY_MS = 100 * 365 * 86_400_000
 
 export class StoredBans {
   onChange = (): void => {}
+  /** The database's time at the last poll. */
+  polledMs: number | undefined
   /** Called after each poll. An erasure changes the revision, too. */
   onRead = (_hasChanged: boolean): void => {}
   /** While this returns false, the list is not read, so that a serverless database can sleep. */
@@ -111,16 +113,18 @@ export class StoredBans {
       this.#readIn(READ_MS)
       // If `write` has changed the list meanwhile, this answer may be older than that change.
       if (!answer.ok || list !== this.#list) return
-      if (answer.result !== null) {
+      const { nowMs, revision, bans } = answer.result
+      this.polledMs = nowMs
+      if (bans !== undefined) {
         this.#boards?.forget()
-        this.#revision = answer.result.revision
-        this.#list = new Map(answer.result.bans.map((ban) => [ban.subject, this.#active(ban)]))
+        this.#revision = revision
+        this.#list = new Map(bans.map((ban) => [ban.subject, this.#active(ban)]))
       }
       const before = this.#state === 'following' ? list : undefined
       this.#state = 'following'
       this.#wasRead = true
       if (this.#list !== before) this.onChange()
-      this.onRead(answer.result !== null)
+      this.onRead(bans !== undefined)
       for (const end of this.#waiting) end()
     })
   }

@@ -205,9 +205,8 @@ export class Saves {
     if (parts.rules.character === undefined && !lasts) return undefined
     const [owned, settled] = [new OwnedEffects(), new SettledDeliveries()]
     const ticks = parts.features.add(new SessionTicks())
-    const { slicedJobs, clock, wallMs = () => clock.nowMs() } = parts.options
-    const erasures = new SeatErasures({ wallMs, onErased: (id) => run.room.onErased?.(id) })
-    const sender = new SaveSender(this.#host, slicedJobs, erasures)
+    const erasures = new SeatErasures((id) => run.room.onErased?.(id))
+    const sender = new SaveSender(this.#host, parts.options.slicedJobs, erasures)
     const run: SaveSession = new SaveSession(
       this.#host,
       1 - ((this.#runs.size * GOLDEN_RATIO) % 1),

@@ -13,36 +13,28 @@ import type { Erasure, Save } from '../../store/store-api.ts'
 import { savedSeatsIn, withErasedSeats } from './erased-seats.ts'
 import { keyframeOf, lineOf, type PackedWorld } from './stored-world.ts'
 
-interface RunningRoom {
-  wallMs(): number
-  onErased(playerId: string): void
-}
-
 export class SeatErasures {
-  /** By account. `atMs` is by the database's clock, and `wallMs` by that of the seats. */
-  readonly #known = new Map<string, { readonly atMs: number; readonly wallMs: number }>()
-  readonly #room: RunningRoom | undefined
+  /** By account, when it was erased. */
+  readonly #known = new Map<string, number>()
+  readonly #onErased: ((playerId: string) => void) | undefined
 
-  /** A save from a copy has no room. It takes the database's clock for that of the seats. */
-  constructor(room?: RunningRoom) {
-    this.#room = room
+  constructor(onErased?: (playerId: string) => void) {
+    this.#onErased = onErased
   }
 
-  /** A slow answer makes an erasure seem later, and never earlier. */
   learn(erasures: readonly Erasure[]): void {
-    for (const { account, atMs, agoMs } of erasures)
-      this.#known.set(account, { atMs, wallMs: this.#room === undefined ? atMs : this.#room.wallMs() - agoMs })
+    for (const { account, atMs } of erasures) this.#known.set(account, atMs)
   }
 
   seated(accounts: Iterable<string>): Save['seated'] {
-    return [...accounts].map((account) => ({ account, erasedMs: this.#known.get(account)?.atMs }))
+    return [...accounts].map((account) => ({ account, erasedMs: this.#known.get(account) }))
   }
 
   /** Returns the world without the seats that are known to be erased, and the accounts of the others. */
   *cleaned(world: PackedWorld): IncrementalWork<{ world: PackedWorld; accounts: string[] }> {
     const isErased = (account: string, { joinedMs = Number.NEGATIVE_INFINITY }: SavedSeat) => {
-      const erasure = this.#known.get(account)
-      return erasure !== undefined && joinedMs <= erasure.wallMs
+      const erasedMs = this.#known.get(account)
+      return erasedMs !== undefined && joinedMs <= erasedMs
     }
     const accounts: string[] = []
     const erased: string[] = []
@@ -55,7 +47,7 @@ export class SeatErasures {
     if (erased.length === 0) return { world, accounts }
     const { bytes, ...rest } = world
     const content = yield* withErasedSeats(bytes === undefined ? world.data : yield* lineOf(bytes), isErased)
-    for (const id of erased) this.#room?.onErased(id)
+    for (const id of erased) this.#onErased?.(id)
     return { world: { ...rest, ...content }, accounts }
   }
 }

@@ -52,7 +52,7 @@ export interface Newcomer {
   readonly permit?: JoinPermit | undefined
   /** Who the player is: its guest or login, what `authenticate` returned, or what the ticket says. */
   readonly identity?: unknown
-  /** When the player got its seat, in ms since 1970. Without it, the seat counts as older than any erasure. */
+  /** When the player got its seat, by the database's clock, or up to a second earlier. Without it, the seat counts as older than any erasure. */
   readonly joinedMs?: number | undefined
   /** Plain data from the client. The server has not checked them. */
   readonly options?: unknown

@@ -10,7 +10,7 @@ export interface IdentityNote {
   readonly id: string
   readonly identity?: unknown
   readonly guestId?: string
-  /** In ms since 1970. Copies of releases up to 0.9.0 lack it. */
+  /** By the database's clock. Copies of releases up to 0.9.0 lack it. */
   readonly joinedMs?: number
   readonly options?: unknown
   readonly ticketId?: string

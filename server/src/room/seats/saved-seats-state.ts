@@ -15,7 +15,7 @@ export interface SavedSeat {
   readonly awaySinceMs?: number | undefined
   /** True if its account was erased. The player then has the game's initial attributes. */
   readonly isErased?: boolean | undefined
-  /** When the player got the seat, in ms since 1970. Without it, the seat counts as older than any erasure. */
+  /** When the player got the seat, by the database's clock, or up to a second earlier. Without it, the seat counts as older than any erasure. */
   readonly joinedMs?: number | undefined
   /** The room's grace period. A world that 0.8.0 has saved from a copy has it only here. */
   readonly roomGraceMs?: number | undefined

@@ -99,7 +99,13 @@ export const saves: MakeFeature = (stage) => {
         else stage.accuse(`${isDurable ? 'durable' : 'accepted'} act lost`, `${act} of ${account} in ${run}`)
       }
     },
-    counts: () => ({ ...counts, ...database.counts, roomsFenced: fence.roomsFenced, actsUndone, actsAccepted: accepted.length }),
+    counts: () => ({
+      ...counts,
+      ...database.counts,
+      roomsFenced: fence.roomsFenced,
+      actsUndone,
+      actsAccepted: accepted.length,
+    }),
   }
   return merge([fence.feature, feature]) as Feature
 }

@@ -49,7 +49,8 @@ export const versions: MakeFeature = (stage) => ({
   },
   began({ id, match, seats }) {
     // A crash has undone an upgrade. A build that takes no match refuses the pages that have reloaded, and keeps no seat for them.
-    const isUndone = (stage.matches.of(id)?.versions.undone ?? 0) > 0 && buildOf(match.game.build || undefined).takes === 'none'
+    const isUndone =
+      (stage.matches.of(id)?.versions.undone ?? 0) > 0 && buildOf(match.game.build || undefined).takes === 'none'
     if (isUndone) for (const player of seats.players) stage.dismissed.add(player.id)
   },
   checkWorld: ({ table }, page) =>
