@@ -140,6 +140,15 @@ describe('in several rooms', { tags: ['long'] }, () => {
     expect([held, scene.host().stats.held, last.closed, room().tick > tick]).toEqual([1, 0, 'REPLACED', true])
   })
 
+  it('a held world stays held, although another server has once asked for it', async () => {
+    const scene = await faultyMatch({ isDeployed: true, rules: { lasting: true } })
+    const key = scene.host().runner.roomNamed('main').saves.run.world.key
+    await scene.rig.ask('take', { run: await scene.rig.ask('openRun', null), key })
+    scene.bugs.always.add('onTick')
+    await scene.rig.run(8_000)
+    expect([scene.host().stats.held, scene.rig.events().includes('hold-ended')]).toEqual([1, false])
+  })
+
   it('a release counts as failing even if its rooms cannot be held', async () => {
     const { rig, host, bugs, enter } = await faultyMatch({ isDeployed: true, restartMs: undefined })
     await enter('cid', 'other')

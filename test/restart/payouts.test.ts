@@ -1,6 +1,6 @@
 /** The end is a tick, and a copy acts only once it is accepted. So nothing is paid twice. In virtual time. */
 import { describe, expect, it } from 'vitest'
-import { ALWAYS } from './gold-game.ts'
+import { ALWAYS, give } from './gold-game.ts'
 import { ALL_PAID, annPlays } from './gold-rig.ts'
 import { HOSTS } from './hosts-rig.ts'
 
@@ -149,15 +149,27 @@ it('each stay of a player, and each match in a room, pays under ids of its own',
   expect(booked()).toEqual([1, 1, 7, 7, 7, 10, 10, 10])
 })
 
-it('a keyframe between two ticks has no effect of a sale that it lacks', async () => {
-  const { rig, first, start, rules, ann, booked } = await annPlays()
-  const { forRules, time } = first.host.runner.roomNamed('den')
-  time.handle.pause()
-  forRules.call(() => rules.messages.sell(forRules, forRules.players.get(1)))
-  first.journals.flush(Number.POSITIVE_INFINITY)
-  await rig.run(100)
-  first.kill()
-  start()
-  await rig.run(3_000)
-  expect([await ann.ask('look'), booked()]).toEqual([{ gold: 100 }, []])
+describe.each([
+  ['an effect', (room) => room.effect('deposit', 10)],
+  ['a timer', (room) => room.schedule('pay', 500)],
+])('a keyframe between two ticks lacks a whole sale that pays by %s', (_, pay) => {
+  it.each(['plays', 'has just resumed'])('in a room that %s', async (when) => {
+    const timers = { pay: (room) => room.effect('deposit', 10) }
+    const { rig, first, start, ann, booked } = await annPlays({ rules: { timers } })
+    const server = when === 'plays' ? first : await first.stop().then(() => start())
+    await rig.run(1_000, () => server.host.runner.roomNamed('den') !== undefined)
+    const { forRules, time } = server.host.runner.roomNamed('den')
+    time.handle.pause()
+    forRules.call(() => {
+      give(forRules.players.get(1), -10)
+      pay(forRules)
+    })
+    server.journals.flush(Number.POSITIVE_INFINITY)
+    await rig.run(100)
+    server.kill()
+    start()
+    await rig.run(3_000)
+    const { gold } = await ann.ask('look')
+    expect(gold + booked().reduce((sum, one) => sum + one, 0)).toBe(100)
+  })
 })

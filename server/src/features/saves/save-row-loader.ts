@@ -97,7 +97,8 @@ export class SaveRowLoader {
   /** A row that is being loaded must not be freed: the answer with this hold may be on its way. */
   wanted(hold: Omit<Wanted, 'run'>): void {
     if (!this.#loads.has(hold.key) && this.#run.state === 'open') this.#run.wanted(hold)
-    if (this.#run.state === 'inherited') this.#run.room.onWantedEarly?.()
+    // A world stays marked as wanted for as long as its room keeps it, so that mark may be old.
+    if (this.#run.state === 'inherited' && hold.key !== this.#run.world?.key) this.#run.room.onWantedEarly?.()
   }
 
   #isCurrent(load: Load): boolean {

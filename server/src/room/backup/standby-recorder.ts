@@ -7,7 +7,6 @@
 
 import { assert, JournalStream, packedLevelOf, revisionNote } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
-import { isEffectAfter } from '../effects/replicated-side-effects.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { RoomGuard } from '../match/room-guard.ts'
 import type { RoomOptions } from '../match/room-options.ts'
@@ -24,7 +23,10 @@ import { packNotes } from './state-change-codec.ts'
 
 export interface CopiedParts extends TrackedParts {
   readonly options: RoomOptions
-  readonly hooks: { readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'> }
+  readonly hooks: {
+    readonly rules: Pick<UntypedRules, 'interest' | 'upgrade'>
+    readonly calls: { readonly hasUnloggedCall: boolean }
+  }
   readonly states: ReplicatedStateRegistry
   readonly features: FeatureRegistry
   readonly guard: RoomGuard
@@ -85,15 +87,7 @@ export class StandbyRecorder {
     this.level = before === undefined && parts.options.isRewound !== true ? match.sim.world.level : {}
     // The first keyframe has all that has happened so far.
     states.noteChanges([])
-    this.sessionLog = new SessionLog(() => this.sessionNotes())
-  }
-
-  /** An effect that began between two ticks waits for the next record, which has what the player has given for it. */
-  private sessionNotes(): StateNote[] {
-    const { match, time, states } = this.parts
-    const notes = states.notes('session')
-    const isTicking = this.tick > this.firstTick && time.state !== 'stopped' && !match.isOver
-    return isTicking ? notes.filter((note) => !isEffectAfter(note, this.tick)) : notes
+    this.sessionLog = new SessionLog(() => states.notes('session'))
   }
 
   /** Sends a tick to the standbys. */
@@ -232,7 +226,7 @@ export class StandbyRecorder {
   keyframe(use: KeyframeUse, isForJournal = false): Keyframe {
     assert(!this.parts.match.inTick, 'a keyframe is made between two ticks')
     this.isCopied = true
-    const { time, guard } = this.parts
+    const { time, guard, hooks, match } = this.parts
     try {
       if (!this.isExact) this.opaque?.readForKeyframe()
     } catch (error) {
@@ -244,7 +238,9 @@ export class StandbyRecorder {
     const isRenewal = isForJournal && time.state === 'running' && this.restsUntil === undefined
     const hasPast = !(isRenewal && this.hasDeferred)
     if (isForJournal) this.hasDeferred = false
-    const keyframe = this.keyframeWith(use, this.sessionLog.restart(), this.opaque?.bytes ?? NO_BYTES, hasPast)
+    // The world and the characters lack what `room.call` has done since the last tick, so its effects and timers must be left out, too.
+    const session = hooks.calls.hasUnloggedCall && !match.isOver ? this.sessionLog.pack() : this.sessionLog.restart()
+    const keyframe = this.keyframeWith(use, session, this.opaque?.bytes ?? NO_BYTES, hasPast)
     const head = this.isExact ? undefined : unpackHead(keyframe.about)
     return head === undefined ? keyframe : { ...keyframe, about: packHead({ ...head, hasOldOpaque: true }) }
   }

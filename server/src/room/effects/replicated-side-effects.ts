@@ -2,7 +2,6 @@
 import { flag, optional } from '@tickmesh/shared/internal'
 import { handlesAnswer } from '../api/check-rules.ts'
 import { RATE_EFFECT } from '../api/ranked-reserved-names.ts'
-import type { StateNote } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
 import { ANY_DATA, COUNT, NAME, STRING, TIME } from '../state/state-change-validators.ts'
 
@@ -48,8 +47,3 @@ export const EFFECTS = table<PendingEffect>({
     return awaited && `the effect "${awaited}" has yet to answer, but there is no rules.answers.${awaited} any more`
   },
 })
-
-/** Whether the note is of an effect that belongs to the tick after this one. */
-export function isEffectAfter([kind, _id, ofTick]: StateNote, tick: number): boolean {
-  return kind === 'effect' && ofTick === tick + 1
-}
