@@ -9,8 +9,11 @@ const HANDLER_MS = 100
 
 export const requests: MakeFeature = (stage) => {
   const counts = { asked: 0, answered: 0 }
+  /** A room that ends still runs the handlers that are done waiting, but no snapshot follows them. */
+  const closedOn = new Set<string>()
   return {
     rules: ({ options: { timer } }) => ({
+      onLeave: (_room, { id }, { code }) => void (code === 'ROOM_CLOSED' && closedOn.add(id)),
       messages: {
         async ask(room, player, { number }) {
           await sleep(timer, HANDLER_MS)
@@ -32,7 +35,7 @@ export const requests: MakeFeature = (stage) => {
         room.request('ask', { number }).then(
           (answer) => {
             counts.answered++
-            if (answer.number === 0 || !room.open) return
+            if (answer.number === 0 || !room.open || closedOn.has(page.id)) return
             const asked = room.debug.server.hero.ownedBy(room.seat)?.asked ?? number
             // After a set-back, the client's newest snapshot may be one of the lost ticks.
             if (answer.number !== number || (asked < number && !page.counts.wasSetBack))
