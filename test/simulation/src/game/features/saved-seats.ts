@@ -1,5 +1,5 @@
 /**
- * The rooms are persistent, have no characters, and keep seats for an hour. The attribute `seated` lists the players
+ * The rooms are persistent, have no characters, and keep seats for a week. The attribute `seated` lists the players
  * between their `onJoin` and their `onLeave`, so it is undone, saved and lost together with them. This must hold:
  *
  * - Each seat gets exactly one `onLeave`, or is still in its room at the end. The only exception is an `onLeave` that
@@ -14,7 +14,8 @@ import type { Sim } from '../schema.ts'
 import { Fence } from './fence.ts'
 import { isRanked } from './ranked.ts'
 
-export const SAVED_GRACE_MS = 3_600_000
+/** A sleep is measured by the clocks of two machines, and the fault `wall` sets them hours apart. */
+export const SAVED_GRACE_MS = 7 * 86_400_000
 /** A room sleeps when all its players have been away for two minutes. A migration starts that time again. */
 const SLEEP_MS = 150_000
 const MAX_MIGRATIONS = 3
