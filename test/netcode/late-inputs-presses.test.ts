@@ -2,7 +2,7 @@
 import { axis, defineGame, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { InterruptibleConnection } from '../../tickmesh/src/testing/interruptible-connection.ts'
-import { START, scriptedMatch } from './late-inputs-rig.ts'
+import { START, scriptedMatch, TICK_MS } from './late-inputs-rig.ts'
 import { LateServer } from './late-server.ts'
 
 const count = int(-9_999, 9_999)
@@ -13,7 +13,7 @@ const game = defineGame({
   commands: { did: { tick: count, x: count, jump: count, kind: count } },
   entities: {
     hero: {
-      fields: { x: count },
+      fields: { x: count, y: count },
       motion(me, { run }) {
         me.x += run
       },
@@ -97,4 +97,18 @@ describe.each(['ordered', 'delayed', 'lost'])('on a link of the kind %s', (link)
     const { did, refused } = await outcome()
     expect([did.slice(0, 3), refused]).toEqual([WHOLE.slice(0, 3), 0])
   })
+})
+
+it.each([0, 1, 2])('a new tab keeps the seat that it takes %i ticks after a stall with presses', async (ticks) => {
+  const onJoin = (room, { seat }) => void room.spawn('hero', { owner: seat })
+  // With `onTick`, the late ticks run only a few at a time.
+  const rules = { onJoin, onTick() {}, commands: { did() {} } }
+  const busy = (tick) => ({ run: tick > 2 ? 1 : 0, ...(tick > 20 && tick < 25 && { jump: 1 }) })
+  const server = { authenticate: () => ({ id: 'ann' }) }
+  const { lab, stall } = await scriptedMatch(game, rules, busy, { server, client: { displayHz: 0 } })
+  await stall(0, 25)
+  await lab.run(ticks * TICK_MS)
+  const tab = await lab.join({ path: { rttMs: 2 }, room: 'main', displayHz: 0 })
+  await lab.run(500)
+  expect([tab.seat, tab.open]).toEqual([1, true])
 })

@@ -148,13 +148,25 @@ export class InputBuffer {
     this.simulatedTick = computedTick
   }
 
-  /** Drops inputs for future ticks: a reloaded page does not know them, and other clients send them again. */
+  /**
+   * Drops the inputs of future ticks, and those whose presses still wait. A new page does not know them, and counts on from
+   * the world's press totals. Other clients send them again.
+   */
   newLink(): void {
     this.idleEndTick = -1
     this.ring.baseCounters.set(this.counters)
     this.unchangedUntilTick = Math.min(this.unchangedUntilTick, this.simulatedTick)
-    dropInputsFrom(this.ring, this.simulatedTick + 1)
+    dropInputsFrom(this.ring, this.firstUnusedTick())
     if (this.ring.newestTick < 0) this.allowEarlier()
+  }
+
+  private firstUnusedTick(): number {
+    const { ring, simulatedTick } = this
+    for (let tick = Math.max(0, simulatedTick - ring.capacity + 1); tick <= simulatedTick; tick++) {
+      const slot = ring.find(tick)
+      if (slot >= 0 && this.hasNewPresses(slot)) return tick
+    }
+    return simulatedTick + 1
   }
 
   /** Accepts smaller press totals than those already known, because the client may repeat older inputs. */

@@ -186,7 +186,8 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     // `dismissed` learns of a removal only from `onLeave`, which waits while the room is paused.
     const seated = owner.process?.played.host.runner.roomNamed(id)?.seats.players.find((one) => one.id === player)
     const removal = (seated?.leaveReason ?? seated?.connection.endReason)?.code
-    if (removal === 'ROOM_LOST' || ([removal, code].includes('INTERNAL') && this.stage.failures.keepsFailing(id))) return
+    if (removal === 'ROOM_LOST' || ([removal, code].includes('INTERNAL') && this.stage.failures.keepsFailing(id)))
+      return
     accuse('player lost its seat', `${code}: ${message}`)
   }
 

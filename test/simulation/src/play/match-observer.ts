@@ -74,7 +74,10 @@ export function matchWitness({ matches, features, failures }: RunFeatureContext)
       const [{ id, match, saves }, { setBacks }] = [room, matches]
       // A woken world is at its saved tick, but its record stays at 0 until it has completed a tick.
       const isWaking = saves?.run.world !== undefined && matches.isWaking(id)
+      const vacated = matches.of(id)?.versions.vacated.get(match.tick)
       matches.restored(id, epoch, match.game, isWaking ? 0 : match.tick, 'return')
+      // The room may have resumed at this very tick, before it was stopped.
+      if (vacated !== undefined) matches.of(id)?.versions.vacated.set(match.tick, vacated)
       // The target of a migration may have run the room without a standby, before it was cut off.
       if (matches.setBacks > setBacks) noteSetBack(room)
     },
