@@ -54,7 +54,7 @@ export class SimDatabase {
   /** For each run: whether the shard that has last saved it has a disk of its own, and has been down since. */
   readonly #isDown = new Map<string, () => boolean>()
   /** The last rows of erased characters. Their coins must not turn up anywhere else. */
-  readonly #erased: SavedRow[] = []
+  readonly #erased = new Map<string, SavedRow>()
   readonly #sqlite: SqliteStore
   readonly #around: Around
   readonly #random: SeededRandom
@@ -142,7 +142,6 @@ export class SimDatabase {
   restore({ atMs, rows }: Backup): void {
     const sqlite = this.#sqlite
     this.counts.restores++
-    this.#erased.length = 0
     this.restores.push({ atMs: this.#around.time.now(), rows })
     for (const run of this.#runs()) this.undone.add(run)
     for (const [run, savedMs] of this.#savedMs) if (savedMs >= atMs) this.undone.add(run)
@@ -207,7 +206,8 @@ export class SimDatabase {
       this.#savedMs.set(run, time.now())
     }
     if (name === 'deleteAccount' && answer.ok && answer.result === 'deleted')
-      this.#erased.push(...this.rows.filter(({ key }) => key.endsWith(`:${(given as Given<'deleteAccount'>).account}`)))
+      for (const row of this.rows)
+        if (row.key.endsWith(`:${(given as Given<'deleteAccount'>).account}`)) this.#erased.set(row.key, row)
     if (name === 'rate' && scores !== this.#scores()) this.results.push(given as Given<'rate'>)
     const left = mayDelete ? this.#runs() : []
     for (const run of runs.filter((run) => !left.includes(run))) {
@@ -243,7 +243,9 @@ export class SimDatabase {
     const before = this.rows
     if (rows.length === before.length && rows.every(({ data }, at) => data === before[at]?.data)) return
     this.versions.push({ atMs: time.now(), rows })
-    const { doubled, missing } = this.census.count([...rows, ...this.#erased])
+    // A backup may have brought an erased character back.
+    const isGone = (erased: SavedRow) => this.counts.restores === 0 || rows.every(({ key }) => key !== erased.key)
+    const { doubled, missing } = this.census.count([...rows, ...[...this.#erased.values()].filter(isGone)])
     if (doubled.length > 0) invariants.accuse('coin doubled', doubled.join(', '))
     if (missing.length > 0) invariants.accuse('coin missing', missing.join(', '))
   }

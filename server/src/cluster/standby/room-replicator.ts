@@ -30,6 +30,8 @@ const AVOID_MS = 10_000
 const RECORD_WAITS_MS = 100
 
 export class RoomReplicator {
+  /** True once a newer owner has the room. It deletes the old copies only once, so this one must make no more. */
+  isSuperseded = false
   readonly id: string
   readonly epoch: RoomEpoch
   readonly standbys = new Map<ShardId, StandbySender>()
@@ -425,7 +427,7 @@ export class RoomReplicator {
 
   #add(shardId: ShardId, isRegular: boolean, nowMs: number): void {
     const { members, options } = this.#context
-    if (!members.has(shardId) || shardId === options.life) return
+    if (this.isSuperseded || !members.has(shardId) || shardId === options.life) return
     const room = { room: this.id, epoch: this.epoch }
     this.standbys.set(shardId, new StandbySender(this.#context, room, this.#log, shardId, isRegular, nowMs))
   }

@@ -269,6 +269,7 @@ export class Standby implements Protocol<StandbyMessage> {
       case 'drop':
         return this.#copies.drop(from, message)
       case 'fence':
+        this.#supersede(room, epoch)
         if (message.drops) this.#copies.dropOutdated(room, epoch, nowMs)
         else this.#copies.fence(room, epoch, nowMs)
         return this.#context.send(from, { ...message, t: 'fenced' })
@@ -277,6 +278,11 @@ export class Standby implements Protocol<StandbyMessage> {
       default:
         return this.#answered(from, message, nowMs)
     }
+  }
+
+  #supersede(room: string, epoch: RoomEpoch): void {
+    const ours = this.#rooms.get(room)
+    if (ours !== undefined && this.#context.rules.isRefused(ours.epoch, epoch)) ours.isSuperseded = true
   }
 
   /** Handles a standby's message to the owner of a room. */

@@ -53,7 +53,6 @@ export class StandbyRecorder {
   /** False while a record is being made. If that throws, the last good tick is gone. */
   isWhole = true
   readonly sessionLog: SessionLog
-  private readonly firstTick: number
   private readonly parts: CopiedParts
   private readonly standbyStream: StandbyStream
   /** Undefined if the game has no `opaque` state. */
@@ -82,7 +81,6 @@ export class StandbyRecorder {
     this.taker = new MetadataChangeTracker(parts)
     this.isCopied = before?.isCopied === true
     this.tick = match.tick
-    this.firstTick = match.tick
     // The copies of another recorder need a new keyframe, as for a new level.
     this.level = before === undefined && parts.options.isRewound !== true ? match.sim.world.level : {}
     // The first keyframe has all that has happened so far.

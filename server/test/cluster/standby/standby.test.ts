@@ -256,6 +256,23 @@ describe('a takeover', () => {
     expect(standbysOf(rig)).toEqual([])
   })
 
+  it('an old owner that has stopped for a migration makes no more copies once the new owner has the room', () => {
+    const rig = new Rig(3)
+    rig.install([0, 1])
+    const room = rig.open(0, 'r')
+    rig.run(500)
+    room.hasEnded = true
+    rig.run(100)
+    const taken = rig.takeOver('r', 2)
+    rig.open(1, 'r', 2, taken?.replica.tick)
+    rig.run(300)
+    rig.kill(1)
+    // This shard has not heard of the new owner.
+    rig.install([0, 2])
+    rig.run(300)
+    expect(rig.shard(2).standby.held.has('r')).toBe(false)
+  })
+
   it('the new owner gets standbys at once, even if they have copies from the old owner', () => {
     const rig = new Rig(4, { holders: 2 })
     const room = rig.open(0, 'r')

@@ -27,7 +27,11 @@ const leaveOf = (player: string) => `the leave of ${player}`
 export const payouts: MakeFeature = (stage) => {
   const { time, matches } = stage
   const random = stage.fork()
-  const ledger = new PayoutLedger((rule, what) => stage.accuse(rule, what))
+  // A backup brings back saved seats that have left since, and their world wakes as a new match.
+  const mayPayAgain = () => stage.has('saved-seats') && (stage.database?.counts.restores ?? 0) > 0
+  const ledger = new PayoutLedger((rule, what) => {
+    if (rule !== 'paid twice' || !mayPayAgain()) stage.accuse(rule, what)
+  })
   const backend = new ExternalService(stage.fork(), ({ id, data }) => ledger.book(id, String(data)), BACKEND_MS)
   const keys = new WeakMap<object, string>()
   /** Maps each player to its match, once `onJoin` has run. */
