@@ -73,8 +73,6 @@ export const payouts: MakeFeature = (stage) => {
         if (time.now() < closeMs || stage.isResting || stage.isGentle || isRanked(room.id)) return
         closeMs = drawCloseMs()
         room.close()
-        // Saved seats get no `onLeave`.
-        if (stage.has('saved-seats')) for (const { id } of room.players.values()) stage.dismissed.add(id)
       },
       onLeave(room, { id }, { code }) {
         runs('onLeave', room)

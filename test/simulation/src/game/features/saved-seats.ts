@@ -58,6 +58,10 @@ export const savedSeats: MakeFeature = (stage) => {
         seated.splice(seated.indexOf(id), 1)
         counts.leaves++
       },
+      onDispose({ attributes }) {
+        // Their seats are saved, but their pages must join again.
+        for (const id of attributes.seated) stage.dismissed.add(id)
+      },
       onRestore(room) {
         if (!stage.matches.isWaking(room.id)) return
         counts.wokenSeats += room.players.size
