@@ -23,6 +23,8 @@ const THINK_MS = 1_500
 const AGAIN_MS = 3_000
 /** The manual promises a second. */
 const ARRIVE_MS = 1_200
+/** The database may lose a piece of the world, and the save is then repeated. */
+const SAVE_MS = 2_000
 const LAST_EDIT = 'last-edit'
 
 export const operator: MakeFeature = (stage) => {
@@ -66,11 +68,13 @@ export const operator: MakeFeature = (stage) => {
       ?.history(account)
       .then(({ data }) => later(THINK_MS, () => edit(account, data as Gifted)), refused)
   }
+  let hasLastArrived = false
   later(EDIT_MS, () => look(database.census.accounts))
 
   return {
     rules: ({ machine: { build } }) => ({
       onCharacterEdit(_room, player, { id, differences }) {
+        hasLastArrived ||= id === LAST_EDIT
         if (!differences.some(({ path }) => path[0] === 'gifts')) return
         characterOf(build).change(player, (own) => {
           Object.assign(own, { noticed: [...((own as Gifted).noticed ?? []), id] })
@@ -88,8 +92,10 @@ export const operator: MakeFeature = (stage) => {
       const saved = () => purseIn(database.rows, account) as Gifted
       const gift = saved().gifts === undefined ? { path: 'gifts', to: [LAST_EDIT] } : { path: 'gifts', add: LAST_EDIT }
       accounts.change(account, [gift], { id: LAST_EDIT }).catch(refused)
-      if (!(await comesTrue(time, ARRIVE_MS, () => saved().noticed?.includes(LAST_EDIT) === true)))
+      if (!(await comesTrue(time, ARRIVE_MS, () => hasLastArrived)))
         stage.accuse('edit does not reach its player', `${account} in ${room.id}`)
+      else if (!(await comesTrue(time, SAVE_MS, () => saved().noticed?.includes(LAST_EDIT) === true)))
+        stage.accuse('edit is not saved', `${account} in ${room.id}`)
       if (!room.open) page.accuse('edit cost a seat', `${room.connection.reason?.code}`)
     },
     finish() {
