@@ -46,8 +46,8 @@ function wrongOnPage(play: GameplayDriver, page: ClientSession): string[] {
   const { tick } = core.forRules
   if (tick - serverTick > FAR_TICKS + (page.isSpectator ? SPECTATOR_TICKS : 0))
     return [`${name} is at tick ${serverTick}, but the room at ${tick}`]
-  // A resting client counts ticks by its own clock, so it gets ahead of a shard whose clock is far too slow.
-  const mayBeAt = tick + (play.options.wildClocks && play.has('rest') ? FAR_TICKS : 0)
+  // A resting client counts ticks by its own clock, so it gets further and further ahead of a shard whose clock is far too slow.
+  const mayBeAt = tick + (play.options.wildClocks && play.has('rest') ? FAR_TICKS + tick / 10 : 0)
   // A resting room stores the snapshots of skipped ticks only when it wakes up.
   const ints = core.match.history.find(serverTick <= mayBeAt ? Math.min(serverTick, core.match.tick) : serverTick)
   if (ints === undefined && page.isSpectator) return []

@@ -92,7 +92,10 @@ export const operator: MakeFeature = (stage) => {
       const saved = () => purseIn(database.rows, account) as Gifted
       const gift = saved().gifts === undefined ? { path: 'gifts', to: [LAST_EDIT] } : { path: 'gifts', add: LAST_EDIT }
       accounts.change(account, [gift], { id: LAST_EDIT }).catch(refused)
-      if (!(await comesTrue(time, ARRIVE_MS, () => hasLastArrived)))
+      const epoch = stage.matches.of(room.id)?.epoch
+      const arrives = () => comesTrue(time, ARRIVE_MS, () => hasLastArrived)
+      // After a migration, the new owner has to learn of the edit.
+      if (!((await arrives()) || (stage.matches.of(room.id)?.epoch !== epoch && (await arrives()))))
         stage.accuse('edit does not reach its player', `${account} in ${room.id}`)
       else if (!(await comesTrue(time, SAVE_MS, () => saved().noticed?.includes(LAST_EDIT) === true)))
         stage.accuse('edit is not saved', `${account} in ${room.id}`)
