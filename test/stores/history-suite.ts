@@ -39,10 +39,10 @@ export function historySuite(store: () => Store, pass?: (ms: number) => Promise<
 
   it('a row without data has a history only while a room holds it', async () => {
     const { run, hold } = await room()
-    await hold('uma')
-    expect(await historyOf('uma')).toEqual({ now: { version: 0, data: null }, isHeld: true, states: [] })
+    await hold('unsaved')
+    expect(await historyOf('unsaved')).toEqual({ now: { version: 0, data: null }, isHeld: true, states: [] })
     await ask('endRun', { run, save: '' })
-    expect(await historyOf('uma')).toBeNull()
+    expect(await historyOf('unsaved')).toBeNull()
   })
 
   it('the 20 newest edits keep their states and ids, and crowd out neither a conversion nor a save', async () => {
