@@ -30,7 +30,7 @@ const AVOID_MS = 10_000
 const RECORD_WAITS_MS = 100
 
 export class RoomReplicator {
-  /** True once a newer owner has the room. It deletes the old copies only once, so this one must make no more. */
+  /** True once another shard owns the room. This shard then adds no standby, whose stale copy could resume the match. */
   isSuperseded = false
   readonly id: string
   readonly epoch: RoomEpoch

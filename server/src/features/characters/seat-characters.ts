@@ -28,7 +28,7 @@ interface SeatCharactersParts {
 
 export class SeatCharacters {
   readonly #parts: SeatCharactersParts
-  /** By key: the characters that no player has got yet. */
+  /** Maps each row key to a loaded character, until `give` hands it to its player. */
   readonly #loaded = new Map<string, { readonly hold: Hold; readonly data: CharacterData }>()
   #failure: NetError | undefined
 

@@ -37,7 +37,7 @@ export class OutboxKeys {
   readonly toReplace = new Map<string, KeyedEffect>()
   /** By key, and then by id. */
   readonly #entries = new Map<string, Map<string, Entry>>()
-  /** By name and key, the requests that have such effects. The first is under way, unless it waits for another key. */
+  /** One queue of requests for each effect name and key. A request is sent when it is first in all its queues. */
   readonly #queues = new Map<string, Turn[]>()
   readonly #onFull: () => void
 

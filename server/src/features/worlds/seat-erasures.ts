@@ -14,7 +14,7 @@ import { savedSeatsIn, withErasedSeats } from './erased-seats.ts'
 import { keyframeOf, lineOf, type PackedWorld } from './stored-world.ts'
 
 export class SeatErasures {
-  /** By account, when it was erased. */
+  /** Maps each erased account to the time of its erasure, on the database's clock. */
   readonly #known = new Map<string, number>()
   readonly #onErased: ((playerId: string) => void) | undefined
 

@@ -10,7 +10,7 @@ export interface IdentityNote {
   readonly id: string
   readonly identity?: unknown
   readonly guestId?: string
-  /** By the database's clock. Copies of releases up to 0.9.0 lack it. */
+  /** When the player got its seat, on the database's clock. Matches that 0.9.0 or earlier stored lack it. */
   readonly joinedMs?: number
   readonly options?: unknown
   readonly ticketId?: string

@@ -121,7 +121,7 @@ export class HookRunner {
     }
   }
 
-  /** Throws if the call is about a player who has left this seat. By now, the seat may belong to another player. */
+  /** Throws if the running call's player had this seat and has left, because a new player may have it now. */
   checkSeat(seat: number, what: string): void {
     if (this.player?.seat === seat && this.player.presence.state === 'gone') throw new LateCallError(what)
   }

@@ -10,7 +10,7 @@ import type { FeatureContext } from '../feature-context.ts'
 
 export class Fence {
   roomsFenced = 0
-  /** By the rules' `room` object. */
+  /** Maps the rules' `room` object to its save session. */
   readonly runs = new WeakMap<object, SaveSession>()
   /** Merge this into the feature that makes rooms save. */
   readonly feature: Feature
