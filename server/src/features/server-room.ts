@@ -67,6 +67,7 @@ export class ServerRoom extends CoreRoom {
     features.add(states.add(savedSeats))
     features.add(saves)
     features.add(saves?.characters)
+    features.add(saves?.characters?.fieldSync)
     features.add(this.core.answers?.owned)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
 

@@ -415,8 +415,10 @@ export class RoomRunner {
     room.start(undefined)
     const close = () => room.close(room.closePolicy.reason ?? GAME_ERROR)
     const about = { id, timer: this.options.timer, log: this.parts.log }
-    const restoring = room.closePolicy.haveHooksRun ? undefined : restoreToEnd(room.parts, about)
-    return restoring?.then(close) ?? close()
+    const end = () =>
+      (room.closePolicy.haveHooksRun ? undefined : restoreToEnd(room.parts, about))?.then(close) ?? close()
+    const first = room.saves?.characters?.first
+    return first === undefined ? end() : new Promise<void>((resolve) => first.whenLoaded(resolve)).then(end)
   }
 
   /** Lets players connect before their room moves here. Without a `replica`, the migration is cancelled. */

@@ -5,7 +5,6 @@ import { describeThrown } from '@tickmesh/shared/internal'
 import type { Log, LogLine } from '../../log/log-line.ts'
 import type { Transaction } from '../../room/match/transaction.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
-import { accountOf } from '../../store/account.ts'
 import type { Hold } from '../../store/store-api.ts'
 import type { SaveSession } from '../saves/save-session.ts'
 import { type CharacterData, type Definition, packCharacter, type Values } from './character-data.ts'
@@ -28,8 +27,6 @@ export class LoadedCharacter implements Owner {
   readonly player: ServerPlayer
   data: CharacterData
   isLeft = false
-  /** True if it stands in for an account's character that is not loaded. */
-  isPlaceholder = false
   /** Set until the player is in, or the character changes. Before that, even a migrated row is not written. */
   loaded: (Hold & { readonly isChanged: boolean }) | undefined
   /** Undefined for a bot, whose character is not saved. */
@@ -84,7 +81,6 @@ export class LoadedCharacter implements Owner {
   #write({ content } = this.data, withinMs?: number): void {
     this.loaded = undefined
     if (this.key !== undefined) this.#parts.run.write(this.key, content, withinMs)
-    else if (this.isPlaceholder) this.#parts.log(unsavedLine(this.player, content.data))
   }
 
   /** `before` names the leaderboards in which the character had a score. */
@@ -120,11 +116,6 @@ export class LoadedCharacter implements Owner {
     if (this.loaded !== undefined) this.#parts.run.add(this.loaded)
     this.loaded = undefined
   }
-}
-
-function unsavedLine({ id, who }: ServerPlayer, data: string): LogLine {
-  const message = `the match began before the game had characters, and that of ${JSON.stringify(accountOf(who.identity))} is not loaded. So the rules have changed a new one, which is not saved: ${data}. Apply that by hand.`
-  return { level: 'error', event: 'character-not-saved', message, player: id }
 }
 
 export function refusedLine(key: string, { id }: ServerPlayer, error: unknown): LogLine {

@@ -26,6 +26,7 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
+import { FirstCharacters } from './first-characters.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import { SavedFieldSync } from './saved-field-sync.ts'
 import type { SavedField } from './saved-fields.ts'
@@ -63,6 +64,8 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   /** Undefined if the rules have no saved fields. */
   readonly fieldSync: SavedFieldSync | undefined
   readonly ofSavedSeats: SeatCharacters
+  /** Set if the match began before its game had characters. */
+  first: FirstCharacters | undefined
   readonly #parts: CharacterParts & SlotParts
   /** Maps the rules' `player` object to its character. An `async` `onLeave` can still read it after the player has left. */
   readonly #slots = new WeakMap<object, LoadedCharacter>()
@@ -79,8 +82,13 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.fieldSync = fields.length === 0 ? undefined : new SavedFieldSync(match, fields)
     this.ofSavedSeats = new SeatCharacters({ ...parts, characters: this })
     match.sim.world.onFieldWrite = (entity, place) => {
+      if (this.first !== undefined) this.#refuseIfLacking(entity as View, place)
       if (this.fieldSync?.writing(entity as View, place) === true) this.#bySeat[(entity as View).owner]?.noteChange()
     }
+  }
+
+  #refuseIfLacking({ owner }: View, place: string): void {
+    if (this.fieldSync?.saves(place) === true) this.first?.throwIfLacking(({ seat }) => seat === owner)
   }
 
   /** Undefined if the identity has no account. */
@@ -112,17 +120,22 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   admitted(player: ServerPlayer): void {
     const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
     if (key === undefined) return void this.give(player)
+    // The newcomer would take the character that the account's earlier seat needs.
+    if (this.first?.isLoading === true)
+      return this.first.whenLoaded(() => player.leaveReason === undefined && this.admitted(player))
     this.replace(key)
     this.#load(player, key)
   }
 
-  #load(player: ServerPlayer, key: string, onLoaded?: () => void): void {
+  /** `done` is only passed for a first character. */
+  #load(player: ServerPlayer, key: string, done?: (error?: NetError) => void): void {
     const { run, loads, log, dismiss, fields, match, owned } = this.#parts
     const { identity } = player.who
     this.#waiting.set(key, player)
-    const failed = ({ reason }: NetError) => dismiss(player, reason)
+    const failed = done ?? (({ reason }: NetError) => dismiss(player, reason))
     loads.start({
       key,
+      isFirst: done !== undefined,
       account: accountOf(identity),
       name: nameAtJoin(this.definition, player.who),
       room: this.#parts.room,
@@ -139,15 +152,15 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
           const slot = this.give(player, key, loaded)
           slot.loaded = { key, hold, isChanged }
           slot.checkBoards(scores.map(({ board }) => board))
-          if (onLoaded !== undefined) onLoaded()
-          else if (hasDeliveries) run.room.deliveries?.look(key)
         } catch (error) {
           run.add({ key, hold })
           log(refusedLine(key, player, error))
           this.#parts.onJoinFailed?.(identity)
-          if (error instanceof CharacterRefusal && !this.#parts.development) failed(notLoaded('Your saved data'))
-          else failed(error instanceof NetError ? error : new NetError('INTERNAL', 'the game has an error.', ''))
+          if (error instanceof CharacterRefusal && !this.#parts.development) return failed(notLoaded('Your saved data'))
+          return failed(error instanceof NetError ? error : new NetError('INTERNAL', 'the game has an error.', ''))
         }
+        if (done !== undefined) done()
+        else if (hasDeliveries) run.room.deliveries?.look(key)
       },
     })
   }
@@ -161,10 +174,14 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     const data = saved ?? unpackCharacter(this.definition, 0, null, this.#parts.fields)
     const slot = new LoadedCharacter(player, key, data, this.#parts)
     this.#slots.set(player.forRules, slot)
-    Object.defineProperty(player.forRules, CHARACTERS, { value: this })
+    this.#serve(player)
     this.#bySeat[player.seat] = slot
     if (key !== undefined) this.#holders.set(key, player)
     return slot
+  }
+
+  #serve({ forRules }: ServerPlayer): void {
+    Object.defineProperty(forRules, CHARACTERS, { value: this })
   }
 
   beforeJoin({ seat, forRules }: ServerPlayer): void {
@@ -187,7 +204,12 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     }
     slot?.leave()
     if (this.#waiting.get(key) === player && this.#waiting.delete(key)) this.#parts.loads.cancel(key)
+    this.first?.left(player, key)
     if (this.#holders.get(key) === player && this.#holders.delete(key)) this.#parts.run.release(key)
+  }
+
+  ended(): void {
+    this.first?.finish()
   }
 
   /** Gives the players of another shard their characters, and frees the characters whose players were still joining. */
@@ -196,6 +218,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     rows: ReadonlyMap<unknown, SavedRow>,
     characters: ReadonlyMap<string, CharacterData>,
   ): void {
+    const lacking = new Map<string, ServerPlayer>()
     for (const player of players) {
       const key = player.who.isBot ? undefined : this.keyOf(player.who.identity)
       if (rows.get(key ?? '')?.isLeft === false) {
@@ -205,27 +228,30 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
         // A copy has no characters of bots, so only their saved fields remain.
         const slot = this.give(player)
         this.fieldSync?.adopt(player.seat, slot)
-      } else {
-        // The match began without characters. The player must join anew, and its `onLeave` needs the real character.
-        this.give(player).isPlaceholder = key !== undefined
-        const dismiss = () => this.#parts.dismiss(player, NOT_LOADED)
-        if (key !== undefined && !rows.has(key) && !this.#waiting.has(key)) this.#load(player, key, dismiss)
-        else if (!player.who.isBot) dismiss()
-      }
+      } else if (key === undefined) {
+        this.give(player)
+        if (!player.who.isBot) this.#parts.dismiss(player, NOT_LOADED)
+      } else lacking.set(key, player)
     }
     for (const key of characters.keys()) if (!this.#holders.has(key)) this.#parts.run.release(key)
+    if (lacking.size > 0) this.#loadFirst(lacking)
   }
 
-  beforeSteps(): void {
-    this.fieldSync?.beforeSteps()
-  }
-
-  afterSteps(): void {
-    this.fieldSync?.afterSteps()
-  }
-
-  beforeStore(): void {
-    this.fieldSync?.endTick()
+  #loadFirst(lacking: Map<string, ServerPlayer>): void {
+    const { run, match, dismiss } = this.#parts
+    const players = [...lacking.values()]
+    for (const player of players) this.#serve(player)
+    this.first = new FirstCharacters(lacking, {
+      mayLoad: () => run.state === 'open' || run.state === 'inherited',
+      load: (player, key, done) =>
+        this.#load(player, key, (error) => {
+          match.transaction.asServer(() => this.beforeJoin(player))
+          done(error)
+        }),
+    })
+    this.first.whenLoaded(() => {
+      if (!match.isOver) for (const player of players) dismiss(player, NOT_LOADED)
+    })
   }
 
   read(player: object): object {
@@ -285,6 +311,7 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
   }
 
   #slotFor(player: object): LoadedCharacter {
+    this.first?.throwIfLacking(({ forRules }) => forRules === player)
     const slot =
       this.#slots.get(player) ??
       wrong('change got something that is no player of this room.', 'Pass only players of one room.')

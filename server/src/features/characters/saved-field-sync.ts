@@ -105,6 +105,11 @@ export class SavedFieldSync {
     this.#hasChanged(seat)
   }
 
+  /** `place` is such as `miner.gold`. */
+  saves(place: string): boolean {
+    return this.#savedFieldTransfers.saves(place)
+  }
+
   /** Game code is about to write a field. Returns whether that changes the character of the entity's owner. */
   writing(entity: View, place: string): boolean {
     return this.#savedFieldTransfers.writing(entity, place)
@@ -120,7 +125,7 @@ export class SavedFieldSync {
   }
 
   /** Call this before the tick's snapshot is stored. */
-  endTick(): void {
+  beforeStore(): void {
     this.#sim.settle()
     for (let seat = 1; seat < this.#owners.length; seat++) {
       this.#refreshDetached(seat)

@@ -54,6 +54,10 @@ export class SavedFieldTransfers implements WorldObserver {
     if (field !== undefined) this.#refuse(overwritten(field))
   }
 
+  saves(place: string): boolean {
+    return this.#fields.has(place)
+  }
+
   /** Game code is about to write a field. Returns whether that changes the character of the entity's owner. */
   writing(entity: View, place: string): boolean {
     const field = this.#fields.get(place)

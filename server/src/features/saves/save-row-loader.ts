@@ -19,6 +19,8 @@ export interface LoadHost extends SaveSessionHost {
 
 export interface RowRequest
   extends Pick<Take, 'key' | 'account' | 'name' | 'room' | 'region' | 'movesHome' | 'mayCut'> {
+  /** No save of the room's previous server can free this row, because its rules had no characters. */
+  readonly isFirst?: boolean
   /** Must add the row to the save session. */
   taken(row: Extract<Taken, { kind: 'taken' }>): void
   failed(error: NetError): void
@@ -105,12 +107,16 @@ export class SaveRowLoader {
     return this.#loads.get(load.key) === load
   }
 
+  #mayTake({ isFirst }: Load): boolean {
+    return this.#run.state === 'open' || (this.#run.state === 'inherited' && isFirst === true)
+  }
+
   #ask(load: Load): void {
     const [run, host] = [this.#run, this.#host]
     const { key, account, name, region, movesHome, mayCut } = load
     const room = load.room && inRegion(load.room, host.region)
     // A player who has just left gets its row from the database again, because another room may have had it since.
-    if (!this.#isCurrent(load) || load.isAsking || run.state !== 'open' || run.rows.has(key)) return
+    if (!this.#isCurrent(load) || load.isAsking || !this.#mayTake(load) || run.rows.has(key)) return
     if (run.id === undefined) return this.open()
     load.isAsking = true
     this.#taking++
@@ -120,7 +126,10 @@ export class SaveRowLoader {
       this.#taking--
       const taken = answer.ok ? answer.result : undefined
       if (taken?.kind === 'lost') run.doubt()
-      if (run.state !== 'open') return this.#askLater(load, false)
+      // Only a save settles that, and the room does not tick during this load.
+      if (taken?.kind === 'lost' && load.isFirst === true && this.#isCurrent(load) && this.#loads.delete(key))
+        return load.failed(new NetError('ROOM_LOST', 'the database does not know the save session.', ''))
+      if (!this.#mayTake(load)) return this.#askLater(load, false)
       if (taken?.kind === 'elsewhere' && this.#isCurrent(load) && this.#loads.delete(key))
         return load.elsewhere?.(taken.region)
       if (taken?.kind !== 'taken') return this.#askLater(load, taken !== undefined)

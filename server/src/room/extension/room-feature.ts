@@ -152,7 +152,13 @@ export interface SavesService extends CommitSaves {
   readonly isWaking: boolean
   /** Runs instead of a tick while `isWaking`. Returns true when the room can run. */
   wake(): boolean
-  readonly characters: { slotOf(player: object): CharacterSlot | undefined } | undefined
+  readonly characters: CharactersService | undefined
+}
+
+interface CharactersService {
+  slotOf(player: object): CharacterSlot | undefined
+  /** Set if the match began before its game had characters. No rule may run until they are loaded. */
+  readonly first: { whenLoaded(then: () => void): void } | undefined
 }
 
 interface CharacterSlot {

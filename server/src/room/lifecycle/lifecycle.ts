@@ -5,7 +5,7 @@
  * - while the room is idle, which idle/idle-controller.ts decides,
  * - while the room is stopped for a migration to another shard,
  * - while the author has paused the room in the console,
- * - while the database checks a stored copy, or the room is suspended for a rollback,
+ * - while the database checks a stored copy or loads its first characters, or the room is suspended for a rollback,
  * - after a takeover or a failed migration, for a short time, until the players have connected again.
  *
  * After a failed migration, the room has a new epoch. Clients learn it only when they connect, so all connections are closed,
@@ -59,7 +59,7 @@ interface Preparation {
 }
 
 /** Why a restored room must not tick yet, even when its players are back. */
-type Blocker = 'database' | 'held'
+type Blocker = 'database' | 'characters' | 'held'
 
 export const MAX_PREPARATION_MS = 10_000
 /** If a snapshot was due at most this many ms ago, stop the room at once, and otherwise after the next one. */
@@ -277,6 +277,9 @@ export class Lifecycle {
     this.hasResumed = true
     this.isRestored = true
     this.parts.time.state = 'waiting'
+    const first = this.parts.features.services.saves?.characters?.first
+    this.setBlocked('characters', first !== undefined)
+    first?.whenLoaded(() => this.setBlocked('characters', false))
   }
 
   /** Lets ticks run, on a later schedule, when the players are back, or after `waitMs` without them. */
