@@ -112,7 +112,7 @@ async function start(setup: Setup, carries = false) {
     ...(setup.isHidden !== undefined && {
       interest: {
         grid: { radius: 900, around: ['hero'] },
-        visible: (_room, { seat }, { type }) => type !== 'pot' || seat === 1 || !setup.isHidden,
+        visible: (_room, viewer, { type }) => type !== 'pot' || viewer?.seat === 1 || !setup.isHidden,
         ...(setup.isHidden && { hears: () => true }),
       },
     }),

@@ -138,7 +138,7 @@ describe('a position under other names', () => {
 
   it.each<[string, Interest<ShapeOf<typeof game>>]>([
     ['around', { grid: { radius: 100, around: ['hero'] } }],
-    ['center', { grid: { radius: 100 }, center: (room, { seat }) => room.world.hero.ownedBy(seat) }],
+    ['center', { grid: { radius: 100 }, center: (room, viewer) => viewer && room.world.hero.ownedBy(viewer.seat) }],
   ])('serves interest with `%s`, events, rays, `within`, parents and the console', async (_, interest) => {
     const lab = new Lab({
       game,

@@ -92,9 +92,9 @@ describe('several centres', () => {
     const { ann, act, heard } = await castle({
       ...NEAR,
       grid: RADII,
-      center: (room, { seat }) => [
-        room.world.hero.ownedBy(seat),
-        seat === 1 ? { x: 4000, y: 0, viewRadius: 500 } : undefined,
+      center: (room, viewer) => [
+        viewer && room.world.hero.ownedBy(viewer.seat),
+        viewer?.seat === 1 ? { x: 4000, y: 0, viewRadius: 500 } : undefined,
       ],
     })
     await act((room) => [room.spawn('rat'), room.spawn('rat', { x: 1050 })])

@@ -44,7 +44,7 @@ async function play(up: 'y' | 'z' | undefined, interest?: Interest<Tower>) {
   return { match, ann, coins: ann.state('coin').map(({ x }) => x) }
 }
 
-const ownHero: Interest<Tower>['center'] = (room, { seat }) => room.world.hero.ownedBy(seat)
+const ownHero: Interest<Tower>['center'] = (room, viewer) => viewer && room.world.hero.ownedBy(viewer.seat)
 const RENAMED = { x: 'x', y: 'z', radius: 50 }
 
 describe('interest measures on the ground', () => {

@@ -24,11 +24,12 @@ interface FeatureOptions {
   /** Brings the code of saves and ranking, so that a server without a database does not load it. */
   readonly saves?: Saves | undefined
   readonly spectators: SpectatorLimits | undefined
+  readonly spectatesOnDemand?: boolean | undefined
 }
 
 export class ServerRoom extends CoreRoom {
   /** Sends the delayed match to spectators. Undefined if the server allows none. */
-  readonly feed: SpectatorFeed | undefined
+  feed: SpectatorFeed | undefined
   /** Undefined if the game saves nothing. */
   readonly saves: RoomSaves | undefined
   /** Undefined unless a ranked queue has made this room. */
@@ -36,6 +37,7 @@ export class ServerRoom extends CoreRoom {
   readonly kicks: Kicks
   readonly graces: GracePeriods
   readonly triedDeliveries = new TriedDeliveries()
+  readonly #makeFeed: () => SpectatorFeed | undefined
 
   constructor(
     game: CompiledGame,
@@ -55,7 +57,8 @@ export class ServerRoom extends CoreRoom {
     }
 
     const { spectators } = options
-    const feed = spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
+    this.#makeFeed = () => spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
+    const feed = options.spectatesOnDemand ? undefined : this.#makeFeed()
     const { seats, backup, triedDeliveries } = this
     const parts = { ...this.core, rules, seats, backup, output, held, feed, handle, options, dismiss, triedDeliveries }
     features.add(feed && new SpectatorFeature(feed, this.core))
@@ -78,6 +81,16 @@ export class ServerRoom extends CoreRoom {
     this.graces = this.core.graces
     this.saves = saves
     this.ranked = ranked
+  }
+
+  /** Returns the feed for a new spectator. With `spectatesOnDemand`, it begins now, like that of a resumed room. */
+  openFeed(): SpectatorFeed | undefined {
+    if (this.feed !== undefined) return this.feed
+    const { features, match } = this.core
+    this.feed = this.#makeFeed()
+    features.add(this.feed && new SpectatorFeature(this.feed, this.core))?.continued(match.tick)
+    features.services = { ...features.services, spectators: this.feed }
+    return this.feed
   }
 
   /** Call this between two ticks, once the room is ready to run. The console adds its feature when it first needs it. */

@@ -383,9 +383,10 @@ export class Admission {
   private placeSpectator(id: string, link: Link, hello: HelloMessage, grant: AdmissionGrant): Participant {
     checkDelay(this.options.spectators, hello.spectate ?? 0)
     const room = this.runner.roomNamed(id)
-    if (room?.feed === undefined) throw noRoom(id)
+    const feed = room?.openFeed()
+    if (room === undefined || feed === undefined) throw noRoom(id)
     room.time.handle.markActive()
-    const spectator = this.addSpectator(room.feed, link, hello, grant)
+    const spectator = this.addSpectator(feed, link, hello, grant)
     // A spectator needs no seat, so the one reserved by its ticket becomes free.
     if (grant.ticket !== undefined) room.seats.free.release(grant.ticket.id)
     return spectator

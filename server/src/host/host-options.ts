@@ -126,6 +126,8 @@ export interface HostOptions {
    * JOIN_REFUSED, and the match continues.
    */
   readonly spectators?: Partial<SpectatorLimits>
+  /** @internal For tests: a room keeps no past, and asks its rules nothing about spectators, until the first one comes. */
+  readonly spectatesOnDemand?: boolean
   /** Called for each new room. Returns where to record the room's journal, or undefined to record nothing. */
   readonly record?: (room: string) => Recording | undefined
   /** Called for each room before its first tick on this server. `serve` makes it of the option `console.past`. */
@@ -269,6 +271,7 @@ export function roomSettings(options: HostOptions) {
     wallMs: options.wallMs,
     restartMs: options.restartMs,
     spectators: spectatorLimits(options.spectators),
+    spectatesOnDemand: options.spectatesOnDemand,
     development: options.development ?? false,
     syncTest: options.syncTest ?? false,
 

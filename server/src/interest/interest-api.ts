@@ -80,6 +80,12 @@ export interface InterestOf<S extends Shape, Room, Player> {
      * Default: half of `leaveRadius`.
      */
     readonly cell?: number
+    /**
+     * Whether distance hides entities from spectators, too. Default: true, so they see only around the points that
+     * `center` returns for them. Set it to false if the radius only saves bandwidth, or if spectators may see through
+     * the fog of war. `visible` still applies.
+     */
+    readonly limitsSpectators?: boolean
   }
   /**
    * The boxes that large entities cover, by type. Players see such an entity when a part of its box is near.
@@ -105,20 +111,25 @@ export interface InterestOf<S extends Shape, Room, Player> {
   /**
    * Returns the point around which a player sees, or a list of up to 65,535, instead of `grid.around`. A point has
    * the same position fields as an entity. Without any point, the player sees only its own entities and those of
-   * the types in `always`. Entries of the list that are undefined are skipped.
+   * the types in `always`. Entries of the list that are undefined are skipped. `viewer` is undefined for spectators.
    *
-   *     center: (room, { seat }) => [room.world.hero.ownedBy(seat), { x: 900, y: 40, viewRadius: 200 }]
+   *     center: (room, viewer) => [viewer && room.world.hero.ownedBy(viewer.seat), { x: 900, y: 40, viewRadius: 200 }]
    */
-  center?(room: Room, viewer: Player): Lookout<S> | readonly (Lookout<S> | undefined)[] | undefined
+  center?(room: Room, viewer: Player | undefined): Lookout<S> | readonly (Lookout<S> | undefined)[] | undefined
   /**
    * Returns whether a player sees this entity. It is not called for the player's own entities and for the types in
    * `always`, which the player sees anyway. If `grid` is set, it is called only for entities near the player. Otherwise
    * it is called for all others, for each player and snapshot.
    *
+   * `viewer` is undefined for spectators, who all see the same. They get the answer of the tick that they are shown. A
+   * player is a `Viewer`, so one function can serve `visible`, `hears` and the private state's `view`:
+   *
+   *     visible: (room, viewer, entity) => !isGhost(room.state, entity.owner) || isGhost(room.state, viewer?.seat)
+   *
    * It does not hide the cells of a grid. It can hide a child of a visible parent, but no ancestor of the player's own
    * entities.
    */
-  visible?(room: Room, viewer: Player, entity: AnyView<S>): boolean
+  visible?(room: Room, viewer: Player | undefined, entity: AnyView<S>): boolean
   /**
    * Whether `ctx.seenBy` on the server includes entities that are hidden from the shooter, so that shots hit them. Default:
    * true, as for a player in a bush. Set it to false if `visible` separates floors or instances.
@@ -134,7 +145,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
    */
   priority?(room: Room, viewer: Player, entity: AnyView<S>): number
   /**
-   * Returns whether a player gets this event. Without this function, a player gets these events:
+   * Returns whether a player gets this event. `viewer` is undefined for spectators. Without this function, a player gets these events:
    * - its own events, and those of the steps of entities that it sees
    * - other events, such as those of the rules, if it sees an entity that they name
    * - if they name no entity: those without a position, and in a game without `visible` those within `radius`
@@ -148,7 +159,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
    */
   hears?(
     room: Room,
-    viewer: Player,
+    viewer: Player | undefined,
     event: keyof S['events'] & string,
     fields: Readonly<Record<string, unknown>>,
     isSeen: boolean,
@@ -173,6 +184,6 @@ export interface InterestOf<S extends Shape, Room, Player> {
 /** The `interest` option for the server's own code, which does not know the game's types. */
 export interface UntypedInterest extends Omit<InterestOf<Shape, object, object>, 'visible' | 'priority' | 'extents'> {
   readonly extents?: Readonly<Record<string, ExtentSize<string> | ExtentFunction<object> | undefined>>
-  visible?(room: object, viewer: object, entity: object): boolean
+  visible?(room: object, viewer: object | undefined, entity: object): boolean
   priority?(room: object, viewer: object, entity: object): number
 }

@@ -279,7 +279,9 @@ const hill = defineGame({
 describe('a room with interest', () => {
   it('encodes a body once for teammates who see the same', { tags: ['long'] }, () => {
     const server = new TestServer(hill, {
-      interest: { visible: (_room, { seat }, entity) => entity.type === 'hiker' && entity.team === seat % 2 },
+      interest: {
+        visible: (_room, viewer, entity) => entity.type === 'hiker' && entity.team === (viewer && viewer.seat % 2),
+      },
       onJoin: (room, { seat }) => void room.spawn('hiker', { owner: seat, x: 500, team: seat % 2 }),
     })
     const clients = Array.from({ length: 12 }, () => server.join())

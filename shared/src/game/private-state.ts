@@ -1,12 +1,17 @@
 /** The types of a room's private state: its definition on the server, and its declaration in the game. */
 import type { Seat } from './inferred-types.ts'
 
-/** The player for whom a view is made. It has only what never changes, so a view changes only with the state. */
+/**
+ * The player whom `view`, `interest.visible`, `interest.hears` and `interest.center` answer for. For spectators, they get
+ * `undefined` instead. Each `Player` is a `Viewer`.
+ */
 export interface Viewer {
   readonly id: string
   readonly seat: Seat
   readonly identity: unknown
   readonly isBot: boolean
+  /** As `player.team`. `view` runs again when it changes. */
+  readonly team: number
 }
 
 /** What `defineState` takes and returns. */
@@ -14,13 +19,13 @@ export interface StateDefinition<State = unknown, View = unknown> {
   /** Returns the state of a new room: an object of plain data. */
   initial(): State
   /**
-   * Returns what a player sees: an object of plain data. `player` is undefined for a spectator. The result must depend
+   * Returns what a player sees: an object of plain data. `viewer` is undefined for a spectator. The result must depend
    * only on the arguments. Without this function, clients get nothing.
    *
    * It sees only the results of calls. If it throws, the client keeps its last view. A client has a change before the
    * response to its request. Spectators get their view after their delay.
    */
-  view?(state: Readonly<State>, player: Viewer | undefined): View
+  view?(state: Readonly<State>, viewer: Viewer | undefined): View
   /**
    * Convert the state of an earlier version, oldest first. Each gets a copy, and returns the next version. Add functions
    * only at the end: a room remembers how many it has passed.

@@ -12,13 +12,14 @@ import { gamesWithBots, type ServedGame } from '../bots/games-with-bots.ts'
 import { type EntityState, entityStates } from './entity-state.ts'
 import { GameErrorCollector } from './game-error-collector.ts'
 import { InterruptibleConnection } from './interruptible-connection.ts'
-import { Lab } from './lab.ts'
+import { Lab, type LabPlayerOptions } from './lab.ts'
 import { accountPartsOf, characterEditsOf } from './lab-accounts.ts'
 import { MultiRoomTestPlayer } from './multi-room-test-player.ts'
 import { loadRanking, type RankedTest, rosterOf } from './ranked-match-setup.ts'
 import { TestBot } from './test-bot.ts'
 import { pathOf, type TestNetwork } from './test-network.ts'
 import { type Play, TestPlayer, type TestPlayerOptions } from './test-player.ts'
+import type { TestSpectator, TestSpectatorOptions } from './test-spectator.ts'
 
 export interface TestMatchOptions<S extends Shape> {
   /** The same seed gives exactly the same match; 1 by default. */
@@ -40,9 +41,12 @@ export interface TestMatchOptions<S extends Shape> {
   /** Options of the server that matter to a match, as `serve` has them. You can pass all that your game uses. */
   readonly server?: Pick<
     ServeOptions,
-    'authenticate' | 'graceMs' | 'maxRewindMs' | 'maxInputWaitMs' | 'roomIdleMs' | 'limits'
+    'authenticate' | 'graceMs' | 'maxRewindMs' | 'maxInputWaitMs' | 'roomIdleMs' | 'limits' | 'spectators'
   >
 }
+
+type ClientOptions<S extends Shape> = TestPlayerOptions<S> &
+  Pick<LabPlayerOptions<S>, 'spectateMs'> & { readonly network?: TestNetwork | string }
 
 const ROOM = 'main'
 const UNTIL_LIMIT_MS = 60_000
@@ -88,7 +92,7 @@ export class TestMatch<S extends Shape> implements Play {
   /** @internal */
   constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>) {
     const { seed = 1, network = {}, bots, games = [], server = {}, record = false, roomOptions, ranked } = options
-    const { authenticate, graceMs, maxRewindMs, maxInputWaitMs, roomIdleMs, limits } = server
+    const { authenticate, graceMs, maxRewindMs, maxInputWaitMs, roomIdleMs, limits, spectators } = server
     this.#game = game
     this.#network = network
     this.#others = games.map(({ game }) => game)
@@ -111,6 +115,9 @@ export class TestMatch<S extends Shape> implements Play {
       ...(maxInputWaitMs === undefined ? {} : { maxInputWaitMs }),
       ...(roomIdleMs === undefined ? {} : { roomIdleMs }),
       ...(limits === undefined ? {} : { limits }),
+      // Many games allow no spectators, so their rules need not handle one unless the test asks for it.
+      spectatesOnDemand: spectators === undefined,
+      spectators: spectators ?? {},
     })
     this.#isRanked = ranked !== undefined
     this.#botFill = this.#isRanked ? 0 : (bots?.fill ?? 0)
@@ -152,8 +159,25 @@ export class TestMatch<S extends Shape> implements Play {
   /** Lets a player join, and runs the match until it has. Rejects with a NetError if the server refuses the player. */
   async join(options: TestPlayerOptions<S> & { readonly network?: TestNetwork | string } = {}): Promise<TestPlayer<S>> {
     checkOptions('testMatch.join', options)
-    const { network, sample, ...rest } = options
     if (this.#isRanked) await loadRanking(this.#lab.saves)
+    return this.#connect(options, () => this.#isFilled)
+  }
+
+  /**
+   * Lets a spectator in, and runs the match until it sees something. A player must have joined before. The limits are
+   * those of the option `server.spectators`. Without it, the room's past begins with the first spectator.
+   *
+   *     const spectator = await match.spectate({ delayMs: 3_000 })
+   *     expect(spectator.state('trap')).toEqual([])
+   */
+  async spectate(options: TestSpectatorOptions<S> = {}): Promise<TestSpectator<S>> {
+    checkOptions('testMatch.spectate', options)
+    const { delayMs = 0, ...rest } = options
+    return this.#connect({ ...rest, spectateMs: delayMs }, () => true)
+  }
+
+  async #connect(options: ClientOptions<S>, isReady: () => boolean): Promise<TestPlayer<S>> {
+    const { network, sample, ...rest } = options
     const path = new InterruptibleConnection(pathOf(this.#network, network))
     const read = (): object => ({ ...this.#sampled(sample), ...person.held })
     const person = new MultiRoomTestPlayer(
@@ -177,7 +201,7 @@ export class TestMatch<S extends Shape> implements Play {
       })
       person.arrive(room)
       const player = new TestPlayer(this.#game, this, path, person)
-      await this.runUntil(() => player.sees && this.#isFilled, JOIN_LIMIT_MS)
+      await this.runUntil(() => player.sees && isReady(), JOIN_LIMIT_MS)
       return player
     } catch (error) {
       throw this.#errors.take() ?? error

@@ -209,7 +209,7 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
 
   stored(tick: number): void {
     const { run } = this
-    const { feed, options, backup, effects } = this.#parts
+    const { features, options, backup, effects } = this.#parts
     const world = this.#world
     // The release before may have answered unsaved ticks, and after a rollback it could not save this release's.
     if (world?.needsWayBack === true && backup.adopted !== undefined) this.#keepFallback(this.#prepareFallback())
@@ -221,7 +221,8 @@ export class RoomSaves implements RoomFeature, StateOwner, SavesService {
     }
     run.endTick(tick)
     // An ended room keeps its standbys only for a minute, and an outage may last longer.
-    const isWatched = world !== undefined && ((feed?.count ?? 0) > 0 || tick < this.#awaitedTick)
+    const isWatched =
+      world !== undefined && ((features.services.spectators?.count ?? 0) > 0 || tick < this.#awaitedTick)
     this.keepsOpen = run.isUnsaved || this.#claim !== undefined || isWatched
     if (options.standby === undefined) run.note(undefined, 'changes')
   }

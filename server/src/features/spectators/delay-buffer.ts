@@ -13,6 +13,7 @@ import {
   HistoryWindow,
   type KeptTicks,
   PackedEventLog,
+  PackedWorlds,
   RecordRing,
   type Simulation,
   type SnapshotSource,
@@ -35,6 +36,7 @@ export class DelayBuffer {
   private readonly game: CompiledGame
   private readonly sim: Simulation
   private readonly history: WorldHistory
+  private readonly packed: PackedWorlds
   private readonly window: HistoryWindow
   private readonly everyTicks: number
   private readonly keepsSecrets: boolean
@@ -57,7 +59,9 @@ export class DelayBuffer {
     this.copies = new Int32Array(this.originals.length)
     this.ticks = ticks
     this.history = history
-    this.window = new HistoryWindow(history.packed, ticks, keeps, (tick, world) => this.readHandles(tick, world))
+    // The room's history cannot grow once it has begun.
+    this.packed = history.newestTick < 0 ? history.packed : new PackedWorlds(game)
+    this.window = new HistoryWindow(this.packed, ticks, keeps, (tick, world) => this.readHandles(tick, world))
     this.held = this.window.held
     this.events = new PackedEventLog(game, ticks)
     this.handles = new RecordRing(game.blocks === undefined ? 1 : Math.ceil(ticks / this.everyTicks))
@@ -65,8 +69,9 @@ export class DelayBuffer {
 
   /** Adds the state after `tick`, which has just run, or which an idle period has left out. */
   keep(tick: number): void {
-    const { history, blocks } = this
-    if (!history.hasPacked(tick)) history.packed.put(tick, history.find(tick) ?? this.sim.world.ints)
+    const { history, packed, blocks } = this
+    if (packed !== history.packed || !history.hasPacked(tick))
+      packed.put(tick, history.find(tick) ?? this.sim.world.ints)
     this.window.add(tick)
     this.keepEvents(tick)
     if (blocks === undefined || tick % this.everyTicks !== 0) return

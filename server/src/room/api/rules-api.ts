@@ -12,6 +12,7 @@ import type {
   Seat,
   Shape,
   StateDefinition,
+  Viewer,
   ViewOf,
   WorldView,
 } from '@tickmesh/shared'
@@ -186,7 +187,7 @@ export interface WatchOptions {
   readonly secrets?: boolean
 }
 
-export interface Player<S extends Shape = Shape> {
+export interface Player<S extends Shape = Shape> extends Viewer {
   readonly seat: Seat
   /** Unique for as long as the server runs. */
   readonly id: string

@@ -18,10 +18,11 @@ import type { ServerPlayer } from './player.ts'
 
 type View = Readonly<PlainObject>
 
-/** The view that a client has, and the state for which `view` was called last. */
+/** The view that a client has, and the state and team for which `view` was called last. */
 interface Shown {
   view: View
   state: object | undefined
+  team?: number | undefined
 }
 
 export interface ViewChange {
@@ -76,11 +77,20 @@ export class StateViews {
   }
 
   tellAll(): void {
-    if (this.#toldAll === this.#state.now) return
+    if (this.#toldAll === this.#state.now && !this.#hasTeamChanged()) return
     this.#toldAll = this.#state.now
     for (const player of this.#players) this.tell(player)
     this.#tellSpectators()
-    this.#differences.clear()
+    if (this.#differences.size > 0) this.#differences.clear()
+  }
+
+  #hasTeamChanged(): boolean {
+    for (let i = 0; i < this.#players.length; i++) {
+      const player = this.#players[i] as ServerPlayer
+      const shown = this.#shown.get(player)
+      if (shown !== undefined && !Object.is(shown.team, player.forRules.team)) return true
+    }
+    return false
   }
 
   #tellSpectators(): void {
@@ -114,8 +124,10 @@ export class StateViews {
   /** If `view` fails, the client keeps the view that it has. */
   #update(shown: Shown, player: ServerPlayer | undefined, now = this.#state.now): void {
     const { definition } = this.#state
-    if (shown.state === now) return
+    const team = player?.forRules.team
+    if (shown.state === now && Object.is(shown.team, team)) return
     shown.state = now
+    shown.team = team
     try {
       shown.view = checkedView(ignoreRejection(definition.view?.(now, player && viewerOf(player))))
     } catch (error) {
@@ -124,8 +136,8 @@ export class StateViews {
   }
 }
 
-function viewerOf({ forRules: { id, seat, identity, isBot } }: ServerPlayer): Viewer {
-  return { id, seat, identity, isBot }
+function viewerOf({ forRules: { id, seat, identity, isBot, team } }: ServerPlayer): Viewer {
+  return { id, seat, identity, isBot, team }
 }
 
 const WRITE_TO_FROZEN = /read.?only|not extensible|cannot delete|non-configurable|unable to delete/i

@@ -182,7 +182,7 @@ describe('a recorded room', () => {
     })
     const rules: Rules<NonNullable<typeof game.shape>> = {
       // So the server keeps more than 3,600 snapshots.
-      interest: { visible: (_room, { seat }, { owner }) => owner === seat, maxStalenessMs: 60_000 },
+      interest: { visible: (_room, viewer, { owner }) => owner === viewer?.seat, maxStalenessMs: 60_000 },
       onJoin: (room, { seat }) => void room.spawn('hunter', { owner: seat }),
     }
     const chunks: Uint8Array[] = []

@@ -170,7 +170,7 @@ function buggyRules(
           inInterest(room, type === 'ghost' ? room.tick % 2 === 0 : type === 'hero' && isBlind(room)) ??
           type !== 'ghost',
         priority: (room) => inInterest(room, isBlind(room)) ?? 1,
-        hears: (room, { seat }, _name, fields) => inInterest(room, fields.seat !== seat && isBlind(room)) ?? true,
+        hears: (room, viewer, _name, fields) => inInterest(room, fields.seat !== viewer?.seat && isBlind(room)) ?? true,
       },
     }),
   }
