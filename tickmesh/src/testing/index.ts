@@ -2,6 +2,7 @@
 export { type CheckedGame, type CheckOptions, checkGame } from './check/check-game.ts'
 export type { Problem } from './check/problem.ts'
 export type { EntityState } from './entity-state.ts'
+export { type SecretTestOptions, testSecret } from './secret/test-secret.ts'
 export { type SyncTestOptions, type SyncTestResult, syncTest } from './sync-test.ts'
 export type { TestBot } from './test-bot.ts'
 export { type TestMatch, type TestMatchOptions, testMatch } from './test-match.ts'

@@ -65,6 +65,15 @@ export class MultiRoomTestPlayer {
     this.#game = first
   }
 
+  get hasArrived(): boolean {
+    return this.#visits.size > 0
+  }
+
+  /** The game of the newest visit. */
+  get game(): Game {
+    return this.#game
+  }
+
   /** The newest visit. Its room is closed while the person travels. */
   get now(): RoomVisit<Shape> {
     return this.visitOf(this.#game)

@@ -5,14 +5,14 @@ import { roomsOf } from '@tickmesh/server/host'
 import type { CharacterChange, EditOptions, EditResult } from '@tickmesh/server/memory-edits'
 import { type DeliverOptions, type DeliverResult, deliver, MemoryStore } from '@tickmesh/server/memory-saves'
 import { type EntityName, type Game, type InputSample, type Seat, SeededRandom, type Shape } from '@tickmesh/shared'
-import { checkOptions } from '@tickmesh/shared/internal'
+import { checkOptions, type Link } from '@tickmesh/shared/internal'
 import { type InspectableBackfill, keepBots } from '../bots/bot-backfill.ts'
 import type { Bots } from '../bots/define-bots.ts'
 import { gamesWithBots, type ServedGame } from '../bots/games-with-bots.ts'
 import { type EntityState, entityStates } from './entity-state.ts'
 import { GameErrorCollector } from './game-error-collector.ts'
 import { InterruptibleConnection } from './interruptible-connection.ts'
-import { Lab, type LabPlayerOptions } from './lab.ts'
+import { Lab, type LabOptions, type LabPlayerOptions } from './lab.ts'
 import { accountPartsOf, characterEditsOf } from './lab-accounts.ts'
 import { MultiRoomTestPlayer } from './multi-room-test-player.ts'
 import { loadRanking, type RankedTest, rosterOf } from './ranked-match-setup.ts'
@@ -53,6 +53,15 @@ const UNTIL_LIMIT_MS = 60_000
 /** Bots come within a second, if the rules let them. */
 const JOIN_LIMIT_MS = 1_000
 
+/** @internal Lets `testSecret` observe a match. */
+export interface MatchTap {
+  createLab<S extends Shape>(options: LabOptions<S>): Lab<S>
+  /** Returns what wraps the server's end of each of this client's connections. */
+  tapServer(person: MultiRoomTestPlayer, delayMs?: number): (link: Link) => Link
+}
+
+const UNTAPPED: MatchTap = { createLab: (options) => new Lab(options), tapServer: () => (link) => link }
+
 /**
  * Starts a match for a test. Time is virtual: ten seconds of play take a fraction of a second, and the same seed gives
  * the same match.
@@ -81,6 +90,7 @@ export class TestMatch<S extends Shape> implements Play {
   readonly #game: Game<S>
   readonly #others: readonly Game[]
   readonly #lab: Lab<S>
+  readonly #tap: MatchTap
   readonly #network: TestNetwork | string
   readonly #errors = new GameErrorCollector()
   /** The parts of the recording so far. Undefined if the match is not recorded. */
@@ -90,7 +100,7 @@ export class TestMatch<S extends Shape> implements Play {
   readonly #bots: InspectableBackfill<S> | undefined
 
   /** @internal */
-  constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>) {
+  constructor(game: Game<S>, rules: Rules<S>, options: TestMatchOptions<S>, tap = UNTAPPED) {
     const { seed = 1, network = {}, bots, games = [], server = {}, record = false, roomOptions, ranked } = options
     const { authenticate, graceMs, maxRewindMs, maxInputWaitMs, roomIdleMs, limits, spectators } = server
     this.#game = game
@@ -99,7 +109,8 @@ export class TestMatch<S extends Shape> implements Play {
     const recorded: Uint8Array[] = []
     const sink = { write: (bytes: Uint8Array) => void recorded.push(bytes), end: () => {} }
     this.#recorded = record ? recorded : undefined
-    this.#lab = new Lab({
+    this.#tap = tap
+    this.#lab = tap.createLab({
       game,
       games,
       rules,
@@ -192,6 +203,7 @@ export class TestMatch<S extends Shape> implements Play {
         ...rest,
         path: path.path,
         tapClient,
+        tapServer: this.#tap.tapServer(person, options.spectateMs),
         redials,
         room: rest.room ?? ROOM,
         report: this.#errors.report,

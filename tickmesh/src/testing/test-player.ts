@@ -66,6 +66,11 @@ export class TestPlayer<S extends Shape> {
     return this.#visit.view !== undefined
   }
 
+  /** @internal */
+  get person(): MultiRoomTestPlayer {
+    return this.#person
+  }
+
   get seat(): Seat {
     return this.room.seat
   }
