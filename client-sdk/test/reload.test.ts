@@ -1,5 +1,4 @@
 import { NetError } from '@tickmesh/shared'
-import { CLIENT_CAPABILITIES } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { joinThrough } from '../src/index.ts'
 import { JoinedRoom } from '../src/room/joined-room.ts'
@@ -201,17 +200,7 @@ describe('the hello of a client', () => {
     expect(lab.server.hellos[0]).toMatchObject({ auth: 'token 1', ticket: 'once' })
     expect(lab.server.hellos[0]).not.toHaveProperty('room')
     expect(Object.keys(lab.server.hellos[1] ?? {}).sort()).toEqual(
-      [
-        ...Object.keys(CLIENT_CAPABILITIES),
-        'create',
-        'game',
-        'heard',
-        'protocol',
-        'resume',
-        'room',
-        'schema',
-        't',
-      ].sort(),
+      ['create', 'game', 'heard', 'protocol', 'resume', 'room', 'schema', 't'].sort(),
     )
     expect(asked).toBe(1)
   })

@@ -7,7 +7,6 @@ import {
   BEAT,
   ByteReader,
   ByteWriter,
-  CLIENT_CAPABILITIES,
   CONTROL,
   type CompiledGame,
   createFrameHead,
@@ -201,7 +200,6 @@ export class RawClient {
       protocol: PROTOCOL_VERSION,
       game: id,
       schema: schemaHash,
-      ...CLIENT_CAPABILITIES,
       ...more,
     })
   }

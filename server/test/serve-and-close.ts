@@ -2,7 +2,7 @@
  * Runs as its own process. It serves a game to one player and a page to one visitor, closes the server, and reports how
  * long the process lived after that.
  */
-import { CLIENT_CAPABILITIES, CONTROL, encodeControl, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { CONTROL, encodeControl, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { WebSocket } from 'ws'
 import { serve } from '../src/index.ts'
 import { walkerRules, walkers } from './test-game.ts'
@@ -16,7 +16,6 @@ const page = await (await fetch(`http://127.0.0.1:${server.port}/`)).text()
 const ws = new WebSocket(server.url)
 const hello = {
   t: 'hello',
-  ...CLIENT_CAPABILITIES,
   protocol: PROTOCOL_VERSION,
   game: walkers.id,
   schema: walkers.schemaHash,

@@ -1,14 +1,7 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import {
-  CLIENT_CAPABILITIES,
-  CONTROL,
-  decodeControl,
-  encodeControl,
-  PROTOCOL_VERSION,
-  SNAPSHOT,
-} from '@tickmesh/shared/internal'
+import { CONTROL, decodeControl, encodeControl, PROTOCOL_VERSION, SNAPSHOT } from '@tickmesh/shared/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { SOURCE_FLAGS } from '../../scripts/rigs/source-flags.ts'
@@ -79,7 +72,6 @@ function control(message: object): Buffer {
 }
 const hello = {
   t: 'hello',
-  ...CLIENT_CAPABILITIES,
   protocol: PROTOCOL_VERSION,
   game: walkers.id,
   schema: walkers.schemaHash,

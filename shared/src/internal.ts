@@ -355,7 +355,6 @@ export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
 export { usesOwnHeldInputs } from './wire/inputs/late-press.ts'
 export { assertPlain } from './wire/messages/assert-plain.ts'
 export { type AttributePatch, afterPatch, applyPatch, reshaped } from './wire/messages/attribute-patch.ts'
-export { CLIENT_CAPABILITIES } from './wire/messages/capabilities.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
 export type {
   ClientMessage,

@@ -7,7 +7,6 @@ import { type HostOptions, RoomHost } from '@tickmesh/server/host'
 import type { CloseReason } from '@tickmesh/shared'
 import {
   ByteWriter,
-  CLIENT_CAPABILITIES,
   CONTROL,
   type CompiledGame,
   createInputHead,
@@ -152,7 +151,6 @@ export class ServerRoom {
       schema: game.schemaHash >>> 0,
       room,
       create: true,
-      ...CLIENT_CAPABILITIES,
       ...(level && { level: [level.hash, level.bytes.length] }),
     }
     link.receiver?.onMessage('reliable', Uint8Array.of(CONTROL, ...encodeControl(hello)))

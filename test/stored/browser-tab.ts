@@ -11,6 +11,7 @@ export function openTab(url: string, session?: string) {
   }
   const events = new EventTarget()
   return {
+    storage,
     globals: {
       document: { hidden: false, hasFocus: () => true },
       addEventListener: events.addEventListener.bind(events),

@@ -1,7 +1,7 @@
 /** `room.travel` and several games on one server, in virtual time. */
 
 import { roomsOf } from '@tickmesh/server/host'
-import { CLIENT_CAPABILITIES, decodeControl, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { decodeControl, type Link, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { defineBots, defineCharacter, defineGame, defineRules, NetError } from 'tickmesh'
 import { checkGame, testMatch } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
@@ -238,7 +238,6 @@ describe('a player who travels', () => {
     expect(page.destination).toEqual({ game: 'town', room: 'inn' })
     const hello = {
       t: 'hello',
-      ...CLIENT_CAPABILITIES,
       protocol: PROTOCOL_VERSION,
       game: 'town',
       schema: town.schemaHash,

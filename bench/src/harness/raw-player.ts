@@ -1,12 +1,6 @@
 /** What the players on raw sockets share, and the player of the hand-written server. It sends one input per tick. */
 import { SeededRandom } from '@tickmesh/shared'
-import {
-  CLIENT_CAPABILITIES,
-  type CompiledGame,
-  type InputRing,
-  PROTOCOL_VERSION,
-  packControl,
-} from '@tickmesh/shared/internal'
+import { type CompiledGame, type InputRing, PROTOCOL_VERSION, packControl } from '@tickmesh/shared/internal'
 import { HAND_INPUT_BYTES } from '../load/hand-written-rooms.ts'
 import { RawSocket } from './raw-socket.ts'
 
@@ -101,7 +95,7 @@ export abstract class RawPlayer implements LoadPlayer {
 
 export function helloOf({ id, schemaHash }: CompiledGame, more: object): Uint8Array {
   const who = { t: 'hello', protocol: PROTOCOL_VERSION, game: id, schema: schemaHash >>> 0 }
-  return packControl({ ...who, ...CLIENT_CAPABILITIES, ...more })
+  return packControl({ ...who, ...more })
 }
 
 const handInput = Buffer.alloc(HAND_INPUT_BYTES)

@@ -2,7 +2,6 @@
 
 import { type Game, NetError, type Shape } from '@tickmesh/shared'
 import {
-  CLIENT_CAPABILITIES,
   checkOptions,
   FULL_TEXTS,
   IN_DEVELOPMENT,
@@ -114,7 +113,6 @@ export function helloOf<S extends Shape>(
     protocol: PROTOCOL_VERSION,
     game: id,
     schema: schemaHash >>> 0,
-    ...CLIENT_CAPABILITIES,
     ...(isMessageOnly(game) && { takesQuiet: true }),
     ...(game.watch && { takesWatch: true }),
     build,

@@ -7,14 +7,6 @@ import {
   ROOM_OF_OTHER_VERSION,
 } from '@tickmesh/shared/internal'
 
-export const OUTDATED_CLIENT =
-  'this client was built with a release of Tickmesh that the server no longer supports. Reload the page.'
-
-/** False for a direct bot, and for an outdated client. Its schema may match, but it predicts and draws by other rules. */
-export function hasCapabilities(hello: HelloMessage): boolean {
-  return hello.takesLifetimes === true
-}
-
 /** Returns why client and server cannot play together, or undefined if they can. */
 export function mismatchOf(
   hello: Pick<HelloMessage, 'protocol' | 'game' | 'schema' | 'build'>,

@@ -60,6 +60,8 @@ export const CLUSTER_EVENTS = {
    * block it.
    */
   'other-key': 'warn',
+  /** A shard runs a release of Tickmesh with another protocol, and is refused. Stop all shards of the older release. */
+  'other-protocol': 'error',
   /** A peer's message could not be decoded. Finish the rolling update. */
   'other-version': 'warn',
   /** This machine's clock is skewed. Run NTP or chrony on all machines. */

@@ -4,6 +4,7 @@
  */
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
+import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import pTimeout from 'p-timeout'
 import { formatAddress } from '../cluster/gossip/addresses.ts'
 import { PacketCodec } from '../cluster/gossip/packet-codec.ts'
@@ -14,6 +15,7 @@ import type { ClusterPort, PortReceiver } from '../cluster/net/cluster-port.ts'
 import { exchangeGossip } from '../cluster/net/gossip-stream.ts'
 import type { Keyring } from '../cluster/net/keyring.ts'
 import type { ClusterAddress } from '../core/shard-id.ts'
+import { protocolIn, STOP_ALL_SHARDS } from '../core/shard-protocol.ts'
 import { type Finding, ok, problem, warning } from './finding.ts'
 
 export interface ProbedShard {
@@ -21,6 +23,7 @@ export interface ProbedShard {
   readonly address: ClusterAddress
   /** The name of its cluster. */
   readonly cluster: string
+  readonly protocol: number
   /** Where players reach it. */
   readonly url: string
   /** Empty or missing if it is unknown. */
@@ -104,9 +107,10 @@ export async function probeSeed(address: ClusterAddress, keyring: Keyring): Prom
   const read = streams.read(answer)
   if (read.kind !== 'message' || read.message.kind !== 'pushPull') return { kind: 'silent' }
   const shards = read.message.nodes.flatMap(({ name, address: endpoint, meta, state }) => {
-    const { role, cluster = '', url = '', zone = '' } = decodeTags(meta) ?? {}
+    const tags = decodeTags(meta) ?? {}
+    const { role, cluster = '', url = '', zone = '' } = tags
     return state === 'alive' && role === 'tickmesh'
-      ? [{ name, address: formatAddress(endpoint), cluster, url, zone }]
+      ? [{ name, address: formatAddress(endpoint), cluster, protocol: protocolIn(tags), url, zone }]
       : []
   })
   return { kind: 'shards', shards }
@@ -125,6 +129,11 @@ export function checkSeed({ address, tcp, udp }: ProbedSeed, cluster: string): F
         alone,
         remedy,
       )
+    }
+    const stranger = tcp.shards.find(({ protocol }) => protocol !== PROTOCOL_VERSION)
+    if (stranger !== undefined) {
+      const message = `The shard at ${stranger.address} speaks protocol ${stranger.protocol} of Tickmesh, and this one protocol ${PROTOCOL_VERSION}.`
+      return problem('OTHER_PROTOCOL', message, 'They cannot share a cluster.', `${STOP_ALL_SHARDS}.`)
     }
     if (udp) return ok('SEED', `The shard at ${address} answers by UDP and TCP, with the same key.`)
     const message = `The shard at ${address} answers by TCP, but not by UDP.`

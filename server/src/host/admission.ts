@@ -13,7 +13,6 @@ import type { Limits } from '../connections/limits.ts'
 import { DisconnectedPlayerIpSlot, type PerIpLimits } from '../connections/per-ip-limits.ts'
 import type { TicketToSign } from '../connections/tickets.ts'
 import { UsedTickets } from '../connections/used-tickets.ts'
-import { hasCapabilities } from '../connections/version-mismatch.ts'
 import type { ServerRoom } from '../features/server-room.ts'
 import type { SpectatorFeed } from '../features/spectators/spectator-feed.ts'
 import { checkDelay, type SpectatorLimits } from '../features/spectators/spectator-limits.ts'
@@ -268,8 +267,7 @@ export class Admission {
 
   private clientOf(hello: HelloMessage, game: CompiledGame, guest?: string) {
     const { script } = hello
-    // The handshake has refused all other clients without capabilities.
-    const isDirectBot = !hasCapabilities(hello)
+    const isDirectBot = hello.direct === true
     return {
       isDirectBot,
       guest,

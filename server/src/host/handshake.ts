@@ -9,7 +9,6 @@ import {
 } from '@tickmesh/shared/internal'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
 import type { RemoteRoom } from '../connections/room-directory.ts'
-import { hasCapabilities, OUTDATED_CLIENT } from '../connections/version-mismatch.ts'
 import { sendEnd, travelReason } from '../room/connection/player-connection.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
@@ -61,9 +60,8 @@ export class Handshake {
     const { playsAt } = this.info
     if (playsAt !== undefined) return this.redirect({ room: message.room ?? DEFAULT_ROOM, url: playsAt })
     if (this.refusedVersion(message, message.prepare !== true)) return
-    // After this code, a page reloads and keeps its seat.
-    if (!hasCapabilities(message) && this.info.isBot !== true)
-      return this.session.refuse('SCHEMA_MISMATCH', OUTDATED_CLIENT)
+    if (message.direct === true && this.info.isBot !== true)
+      return this.session.refuse('MALFORMED', "hello.direct is only for the server's own bots. Leave it out.")
     if (this.info.isUnderDev === true && this.info.isBrowser === true && message.development !== true)
       this.host.log({ level: 'warn', event: 'production-client', message: PRODUCTION_CLIENT })
     const { games } = this.host

@@ -44,7 +44,7 @@ export function resumeRecording(
     stateTables.apply([['who', seat, { id, ...(character && { identity: { id, isGuest: true } }) }]])
   if (character && database) giveCharacters(stateTables, database, character.definition, players)
   const head = {
-    ...{ game: game.id, schema: game.schemaHash, build: '', tickRate: game.tickRate, worldInts: game.worldInts },
+    ...{ game: game.id, schema: game.schemaHash, tickRate: game.tickRate, worldInts: game.worldInts },
     ...{ historyTicks: 1, secretSeed, publicSeed: world.seed, created: {} },
   }
   const { back, renamedFrom } = functionsOf(fromRules)

@@ -112,7 +112,7 @@ export class LobbyServer implements LobbyClientHost {
     const before = this.clients.get(id)
     this.clients.set(id, client)
     before?.about.replaced()
-    client.sendMessage({ t: 'lobby-welcome', you: id, resume, confirms: true })
+    client.sendMessage({ t: 'lobby-welcome', you: id, resume })
     this.parties.show(lobby, client)
     this.lists.show(client, hello.filter ?? {}, this.options.backend)
     if (lists.includes('present')) this.people.show(client, lobby)

@@ -1,8 +1,15 @@
+import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { expect, test } from 'vitest'
 import { checkClusterPlan } from '../../src/doctor/cluster-redundancy.ts'
 
 function shards(...names: readonly string[]) {
-  return names.map((name, n) => ({ name, address: `10.0.0.${n + 1}:7946`, cluster: 'boats', url: '' }))
+  return names.map((name, n) => ({
+    name,
+    address: `10.0.0.${n + 1}:7946`,
+    cluster: 'boats',
+    protocol: PROTOCOL_VERSION,
+    url: '',
+  }))
 }
 
 function codes(found: 'alone' | 'join' | readonly string[], running: readonly string[], joins = true) {

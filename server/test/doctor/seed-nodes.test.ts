@@ -1,9 +1,10 @@
+import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { expect, test } from 'vitest'
 import { checkSeed, type SeedAnswer } from '../../src/doctor/seed-nodes.ts'
 
 const shards: SeedAnswer = {
   kind: 'shards',
-  shards: [{ name: 'b', address: '10.0.0.2:7946', cluster: 'boats', url: '' }],
+  shards: [{ name: 'b', address: '10.0.0.2:7946', cluster: 'boats', protocol: PROTOCOL_VERSION, url: '' }],
 }
 const silent: SeedAnswer = { kind: 'silent' }
 const closed: SeedAnswer = { kind: 'closed', reason: 'connect ECONNREFUSED' }
@@ -27,4 +28,11 @@ test('names the cluster to which the shards belong', () => {
 
 test('names the port that a firewall must open', () => {
   expect(checkSeed({ address: '[fd00::2]:7946', tcp: shards, udp: false }, 'boats').remedy).toContain('Open port 7946')
+})
+
+test('names a shard of another protocol', () => {
+  const old = { name: 'c', address: '10.0.0.3:7946', cluster: 'boats', protocol: 4, url: '' }
+  const finding = checkSeed({ address: '10.0.0.2:7946', tcp: { kind: 'shards', shards: [old] }, udp: true }, 'boats')
+  expect(finding).toMatchObject({ level: 'problem', code: 'OTHER_PROTOCOL' })
+  expect(finding.message).toContain('10.0.0.3:7946 speaks protocol 4')
 })

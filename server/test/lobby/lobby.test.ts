@@ -1,6 +1,5 @@
 import { type LobbyPlace, NetError } from '@tickmesh/shared'
 import {
-  CLIENT_CAPABILITIES,
   CONTROL,
   createLinkPair,
   decodeControl,
@@ -544,7 +543,6 @@ it('a client with a banned address or identity can neither join a room nor open 
     server.host.accept(far, { address })
     const client = new Visitor(near)
     client.send({
-      ...CLIENT_CAPABILITIES,
       protocol: PROTOCOL_VERSION,
       game: walkers.id,
       schema: walkers.schemaHash,

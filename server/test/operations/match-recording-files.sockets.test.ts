@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, w
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openJournal, Replay } from '@tickmesh/shared'
-import { CLIENT_CAPABILITIES, CONTROL, encodeControl, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { CONTROL, encodeControl, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { PRIVATE_MODE } from '../../../scripts/rigs/windows.ts'
@@ -23,7 +23,6 @@ describe('a server that records', () => {
     const server = await serve(walkers, walkerRules, { host: '127.0.0.1', log: () => {}, record: { dir: folder } })
     const hello = {
       t: 'hello',
-      ...CLIENT_CAPABILITIES,
       protocol: PROTOCOL_VERSION,
       game: walkers.id,
       schema: walkers.schemaHash,

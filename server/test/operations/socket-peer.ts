@@ -1,6 +1,5 @@
 /** A test client over a real WebSocket. It keeps all control messages, and counts frames. */
 import {
-  CLIENT_CAPABILITIES,
   CONTROL,
   type CompiledGame,
   decodeControl,
@@ -42,7 +41,6 @@ export class SocketPeer {
     const peer = await SocketPeer.connect(url)
     peer.say({
       t: 'hello',
-      ...CLIENT_CAPABILITIES,
       protocol: PROTOCOL_VERSION,
       game: game.id,
       schema: game.schemaHash,

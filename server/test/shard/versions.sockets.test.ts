@@ -1,5 +1,5 @@
 /** Tests real shards of two versions in one cluster: the same schema, with the build names "one" and "two". */
-import { CLIENT_CAPABILITIES } from '@tickmesh/shared/internal'
+import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { afterEach, expect, it } from 'vitest'
 import { endingsInBackground } from '../../../scripts/rigs/in-background.ts'
 import { type Server, serve } from '../../src/index.ts'
@@ -48,7 +48,7 @@ async function start(name: string, build: string): Promise<Server<Walkers>> {
 /** Sends a hello, follows redirects, and returns the connection with its welcome or refusal. */
 async function come(url: string, hello: object): Promise<{ peer: SocketPeer; answer: Record<string, unknown> }> {
   const peer = await SocketPeer.connect(url)
-  peer.say({ t: 'hello', ...CLIENT_CAPABILITIES, protocol: 4, game: walkers.id, schema: walkers.schemaHash, ...hello })
+  peer.say({ t: 'hello', protocol: PROTOCOL_VERSION, game: walkers.id, schema: walkers.schemaHash, ...hello })
   const answer = await Promise.race(['welcome', 'refused', 'moved'].map((type) => peer.next(type)))
   if (answer.t === 'moved') return come(String(answer.url), hello)
   return answer.code === 'NOT_READY' ? come(url, hello) : { peer, answer }

@@ -158,7 +158,7 @@ export function vectors(): Map<string, string> {
   const hex = (bytes: Uint8Array) => [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join(' ')
   const all = frames()
   const [full, quiet, shot] = traces(all)
-  const hello = { t: 'hello', protocol: 4, game: 'tiny', schema: tiny.schemaHash, room: 'main', takesLifetimes: true }
+  const hello = { t: 'hello', protocol: 5, game: 'tiny', schema: tiny.schemaHash, room: 'main' }
   const welcome = {
     t: 'welcome',
     seat: 1,
@@ -179,7 +179,7 @@ export function vectors(): Map<string, string> {
   const prepare = { create: false, resume: '00ab12cd.s', epoch: EPOCH, heard: 3, prepare: true }
   const quietFrame = all[1] ?? new Uint8Array()
   const filter = { attributes: { mode: 'duel' }, freeSeats: 2 }
-  const lobbyHello = { t: 'lobby', protocol: 4, game: 'tiny', schema: tiny.schemaHash, filter }
+  const lobbyHello = { t: 'lobby', protocol: 5, game: 'tiny', schema: tiny.schemaHash, filter }
   const place = { room: 'main', url: 'ws://10.0.0.4:8081/tickmesh', ticket: 'e30' }
   const lobbyAnswer = { t: 'answer', q: 7, place }
   return new Map([

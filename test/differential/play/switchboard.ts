@@ -2,7 +2,14 @@
  * Stands between the servers and all their connections. It passes on what arrives only between two steps of virtual time, and
  * in a fixed order. So a server that gets recorded arrivals cannot tell them from live ones.
  */
-import type { Link, LinkReceiver } from '@tickmesh/shared/internal'
+import {
+  CONTROL,
+  decodeControl,
+  type Link,
+  type LinkReceiver,
+  PROTOCOL_VERSION,
+  packControl,
+} from '@tickmesh/shared/internal'
 import type { Arrival } from './match.ts'
 
 export interface ServerSide {
@@ -22,7 +29,7 @@ export class Switchboard {
 
   constructor(server: ServerSide, recorded: readonly Arrival[]) {
     this.#server = server
-    for (const arrival of recorded) this.#add(arrival)
+    for (const arrival of recorded) this.#add(inOwnProtocol(arrival))
   }
 
   /** `link` is the server's end of a live connection. Each connection is named after its client, as in `bob 2`. */
@@ -83,4 +90,14 @@ export class Switchboard {
     }
     this.#server.accept(client, link, url)
   }
+}
+
+/** The release's clients may announce an earlier protocol. What they send after the hello is the same in both. */
+function inOwnProtocol(arrival: Arrival): Arrival {
+  if (arrival.kind !== 'message') return arrival
+  const bytes = Buffer.from(arrival.base64, 'base64')
+  const decoded = bytes[0] === CONTROL ? decodeControl(bytes.subarray(1)) : undefined
+  const message = decoded?.ok ? decoded.value : undefined
+  if (typeof message !== 'object' || message === null || !('protocol' in message)) return arrival
+  return { ...arrival, base64: Buffer.from(packControl({ ...message, protocol: PROTOCOL_VERSION })).toString('base64') }
 }

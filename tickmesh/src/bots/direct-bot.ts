@@ -57,7 +57,6 @@ export class DirectBot<S extends Shape> {
     this.#link?.close({ code: 'LEFT', message: 'The player left.' })
   }
 
-  /** The server recognizes a direct bot by a hello without capabilities. */
   #helloFor(room: string): Uint8Array {
     const { id, schemaHash, build } = this.#game
     return packControl({
@@ -68,6 +67,7 @@ export class DirectBot<S extends Shape> {
       build,
       room,
       create: true,
+      direct: true,
       options: this.hands.options,
     })
   }

@@ -5,7 +5,6 @@
 import { type Rules, resumeRecording } from '@tickmesh/server/host'
 import { type Game, type InputSample, type Journal, NetError, openJournal, type Shape } from '@tickmesh/shared'
 import {
-  CLIENT_CAPABILITIES,
   checkOptions,
   describeGame,
   gameAsRecorded,
@@ -148,7 +147,6 @@ async function playOn<S extends Shape>(
         schema: game.schemaHash,
         room: ROOM,
         resume,
-        ...CLIENT_CAPABILITIES,
       }
       const sample = randomPlayer(game, match.tick + seat) as () => InputSample<S['inputs']>
       // `hello` is no public option: pages get their token from the tab's storage.

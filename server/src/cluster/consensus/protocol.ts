@@ -220,8 +220,12 @@ export class MembershipProtocol implements Protocol<MembershipMessage> {
    * cluster runs, and this shard must not start a new one.
    */
   missent(message: MembershipMessage, nowMs: number): void {
-    if (this.view === undefined && message.kind === 'ask' && message.leaselessMs === 0)
-      this.#joinProtocol.postponeBootstrap(nowMs)
+    if (message.kind === 'ask' && message.leaselessMs === 0) this.otherClusterRuns(nowMs)
+  }
+
+  /** Keeps a shard that is in no cluster from starting one, for a few seconds. */
+  otherClusterRuns(nowMs: number): void {
+    if (this.view === undefined) this.#joinProtocol.postponeBootstrap(nowMs)
   }
 
   status(nowMs: number): MembershipStatus {

@@ -11,6 +11,7 @@ import type { SerfGossip } from './serf.ts'
 import { StreamCodec } from './stream-codec.ts'
 import type { SwimHost, SwimOptions } from './swim-api.ts'
 import { pushPullIntervalMs } from './swim-scaling.ts'
+import { decodeTags } from './tags.ts'
 
 const MAX_OUTSTANDING = 256
 const FIRST_BACKOFF_MS = 500
@@ -34,7 +35,7 @@ export class PushPullSync {
   readonly #table: MemberTable
   readonly #rules: MemberStateMachine
   readonly #serf: SerfGossip
-  readonly #host: Pick<SwimHost, 'exchange' | 'note'>
+  readonly #host: Pick<SwimHost, 'exchange' | 'errorFor' | 'note'>
   readonly #refuse: (reason: string) => void
   readonly #streams = new StreamCodec()
   /** Requests without an answer yet, by id. `purpose` is a ping's sequence number, or `state` for a member list. */
@@ -53,7 +54,7 @@ export class PushPullSync {
   constructor(
     options: SwimOptions,
     { table, rules, serf }: PushPullSyncParts,
-    host: Pick<SwimHost, 'exchange' | 'note'>,
+    host: Pick<SwimHost, 'exchange' | 'errorFor' | 'note'>,
     refuse: (reason: string) => void,
   ) {
     this.#options = options
@@ -113,9 +114,11 @@ export class PushPullSync {
     switch (message.kind) {
       case 'pushPull': {
         const before = this.#ownState(message.join)
-        if (this.#merge(message, nowMs)) return before
-        const error = `this member belongs to the cluster "${this.#options.tags.cluster ?? ''}"`
-        return this.#streams.encode({ kind: 'error', error })
+        // A shard lists itself first.
+        const error = this.#merge(message, nowMs)
+          ? this.#host.errorFor?.(decodeTags(message.nodes[0]?.meta ?? NOTHING) ?? {})
+          : `this member belongs to the cluster "${this.#options.tags.cluster ?? ''}"`
+        return error === undefined ? before : this.#streams.encode({ kind: 'error', error })
       }
       case 'ping':
         if (message.node === '' || message.node === this.#options.name)

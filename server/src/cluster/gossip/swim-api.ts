@@ -53,6 +53,8 @@ export interface SwimHost {
   exchange(to: ClusterAddress, request: Uint8Array, id: number): void
   /** Called when a member has joined, or has changed its tags or its state. */
   memberChanged(member: GossipMember, before: GossipMember | undefined): void
+  /** An error to send instead of the member list, to a member with these tags. Its own list is still merged. */
+  errorFor?(tags: GossipMember['tags']): string | undefined
   note(event: ClusterEvent, message: string): void
 }
 

@@ -1,9 +1,10 @@
 /**
- * Packs messages between shards as msgpack of [from, to, part, body], and commits in their binary form. Reading never
- * throws, and limits size and depth. The receiver of `body` must check its content.
+ * Packs messages between shards as msgpack of [protocol, from, to, part, body], and commits, which only members
+ * exchange, in their binary form. Reading drops the messages of another protocol, never throws, and limits size and depth.
+ * The receiver of `body` must check its content.
  */
 import { NetError } from '@tickmesh/shared'
-import { decodeControl, encodeControl } from '@tickmesh/shared/internal'
+import { decodeControl, encodeControl, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { isShardId } from '../../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
 import { COMMIT, isCommit, packCommit, unpackCommit } from './tick-commit-codec.ts'
@@ -31,7 +32,7 @@ export function packEnvelope(envelope: PeerEnvelope): Uint8Array | undefined {
   if (isCommit(envelope)) return packCommit(envelope)
   const { from, to, part, body } = envelope
   try {
-    return encodeControl([from, to, part, body], LIMITS)
+    return encodeControl([PROTOCOL_VERSION, from, to, part, body], LIMITS)
   } catch (error) {
     if (error instanceof NetError) return undefined
     throw error
@@ -41,8 +42,9 @@ export function packEnvelope(envelope: PeerEnvelope): Uint8Array | undefined {
 export function unpackEnvelope(bytes: Uint8Array, cluster: string): PeerEnvelope | undefined {
   if (bytes[0] === COMMIT) return unpackCommit(bytes, cluster)
   const decoded = decodeControl(bytes, LIMITS)
-  if (!decoded.ok || !Array.isArray(decoded.value) || decoded.value.length !== 4) return undefined
-  const [from, to, part, body]: unknown[] = decoded.value
+  if (!decoded.ok || !Array.isArray(decoded.value) || decoded.value.length !== 5) return undefined
+  const [protocol, from, to, part, body]: unknown[] = decoded.value
+  if (protocol !== PROTOCOL_VERSION) return undefined
   if (!isShardId(from) || !isShardId(to) || !isPart(part)) return undefined
   return { cluster, from, to, part, body }
 }

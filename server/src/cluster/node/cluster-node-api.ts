@@ -50,6 +50,8 @@ export interface ClusterNodeOptions {
   readonly authority?: AuthorityLink | undefined
   /** Addresses of other shards, through which this one joins the cluster. */
   readonly seeds: readonly ClusterAddress[]
+  /** The protocol version that this shard announces. Only tests set it. */
+  readonly protocol?: number
   readonly schema: string
   /** Schema and build name, as `versionText` writes them; by default `schema`. Rooms stay on shards of their version. */
   readonly version?: string

@@ -32,6 +32,7 @@ import {
 import { statusOf } from './cluster-status.ts'
 import { Mover } from './mover.ts'
 import { NodeNetwork, type Protocols } from './network.ts'
+import { OtherProtocolShards } from './other-protocol-shards.ts'
 import { listingCallbacks, makeSwim, tagsOf } from './protocol-wiring.ts'
 import { RecoveringRoomListings } from './recovering-room-listings.ts'
 import { ShardAddresses } from './shard-addresses.ts'
@@ -83,6 +84,7 @@ export class ClusterNode {
   readonly #peerLatency = new PeerLatencyMonitor((event, message) => this.#host.note(event, message))
   readonly #swim: Swim
   readonly #addresses: ShardAddresses
+  readonly #otherProtocolShards: OtherProtocolShards
   readonly #protocols: Protocols
   /** All protocols but gossip and membership, in the order in which `tick` calls them. */
   readonly #ticked: readonly Pick<Protocol<never>, 'tick' | 'nextMs'>[]
@@ -107,6 +109,7 @@ export class ClusterNode {
     this.#loadMs = nowMs
     const addresses = new ShardAddresses(options.cluster)
     this.#addresses = addresses
+    this.#otherProtocolShards = new OtherProtocolShards(options, host)
     const membership = new MembershipProtocol(
       { ...options, askEveryMs: ASK_EVERY_MS, evidenceMs: EVIDENCE_MS },
       this.#protocolHost('view'),
@@ -115,7 +118,7 @@ export class ClusterNode {
         removed: (reason, _, isReplaced) => this.#removed(reason, isReplaced),
         remember: (memory) => host.remember(memory),
         found: (found, atMs) => this.network.found(found, atMs),
-        note: (event, message) => host.note(event, message),
+        note: (event, message) => this.#otherProtocolShards.noteOfMembership(event, message),
       },
     )
     this.#membership = membership
@@ -171,7 +174,10 @@ export class ClusterNode {
       },
       this.#protocolHost('calls'),
     )
-    this.#swim = makeSwim(options, host, (member, before) => this.#memberChanged(member, before))
+    this.#swim = makeSwim(options, host, {
+      memberChanged: (member, before) => this.#memberChanged(member, before),
+      errorFor: (tags) => this.#otherProtocolShards.errorFor(tags),
+    })
     this.#protocols = {
       ...{ view: membership, rooms, lobby, clock, standby },
       ...{ calls: this.services, moves: this.#mover },
@@ -235,10 +241,12 @@ export class ClusterNode {
     if (this.#hasGossipChanged) {
       this.#hasGossipChanged = false
       this.#gossipChangedMs = nowMs
-      this.versions.gossipChanged(this.#swim.members.values())
-      this.#membership.knowShards(this.#addresses.gossipChanged(this.#swim.members.values()), nowMs)
+      const members = this.#otherProtocolShards.gossipChanged(this.#swim.members.values())
+      this.versions.gossipChanged(members)
+      this.#membership.knowShards(this.#addresses.gossipChanged(members), nowMs)
     }
     this.#checkLease(nowMs)
+    if (this.#otherProtocolShards.obstacle !== undefined) this.#membership.otherClusterRuns(nowMs)
     this.#checkCalm(nowMs)
     return result
   }
@@ -310,7 +318,8 @@ export class ClusterNode {
 
   status(nowMs: number): ClusterStatus {
     const { dropped } = this.network
-    const others = { swim: this.#swim, jobs: this.jobs, dropped, otherKey: this.#host.otherKey?.() }
+    const obstacle = this.#otherProtocolShards.obstacle ?? this.#host.otherKey?.()
+    const others = { swim: this.#swim, jobs: this.jobs, dropped, obstacle }
     const versions = this.versions.status(this.lobby)
     return { ...statusOf(this.#options, this.#protocols, others, nowMs), versions }
   }

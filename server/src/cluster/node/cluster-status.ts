@@ -10,13 +10,13 @@ export interface StatusParts {
   /** How many messages of other shards were dropped. */
   readonly dropped: number
   /** Why the other shards cannot read what this one sends, if that is so. */
-  readonly otherKey: string | undefined
+  readonly obstacle: string | undefined
 }
 
 export function statusOf(
   { cluster, life, self }: ClusterNodeOptions,
   { view: membership, rooms, clock, lobby, standby, moves }: Protocols,
-  { swim, jobs, dropped, otherKey }: StatusParts,
+  { swim, jobs, dropped, obstacle }: StatusParts,
   nowMs: number,
 ): ClusterStatus {
   const views = membership.status(nowMs)
@@ -25,7 +25,7 @@ export function statusOf(
     cluster,
     life,
     name: self.name,
-    views: { ...views, waitsFor: views.waitsFor && (otherKey ?? views.waitsFor) },
+    views: { ...views, waitsFor: views.waitsFor && (obstacle ?? views.waitsFor) },
     gossip: {
       members: Array.from(swim.members.values(), (member) => member.snapshot()),
       awareness: swim.awareness,

@@ -1,5 +1,6 @@
 /** Creates the protocols of a cluster node, and gives each protocol the functions that it needs from the others. */
 
+import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import type { ShardId } from '../../core/shard-id.ts'
 import type { Lobby } from '../../lobby/state/lobby.ts'
 import { Swim } from '../gossip/swim.ts'
@@ -18,7 +19,8 @@ export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<s
   const { url, zone, weight } = self
   const capacity = String(options.capacity ?? weight)
   const game = { schema, ...(version !== schema && { version }), ...(options.upgrades === true && { upgrades: '1' }) }
-  const tags = { role: 'tickmesh', cluster, life: shardId, url, zone, ...game, capacity, status }
+  const protocol = String(options.protocol ?? PROTOCOL_VERSION)
+  const tags = { role: 'tickmesh', cluster, protocol, life: shardId, url, zone, ...game, capacity, status }
   const named = { ...tags, ...(buildName !== '' && { buildName }) }
   const coded = { ...named, ...(options.code !== undefined && { code: options.code }) }
   // Only operators read the build and the zone in the tags, so a long URL is no reason to refuse the start.
@@ -28,7 +30,7 @@ export function tagsOf(options: ClusterNodeOptions, status: TagStatus): Record<s
 export function makeSwim(
   options: ClusterNodeOptions,
   host: ClusterNodeHost,
-  memberChanged: SwimHost['memberChanged'],
+  callbacks: Pick<SwimHost, 'memberChanged' | 'errorFor'>,
 ): Swim {
   const { self, random, wallMs } = options
   // Throws now if the tags are too long for gossip. No later status is longer than `draining`.
@@ -46,7 +48,7 @@ export function makeSwim(
     {
       sendPacket: (to, packet) => host.sendGossip(to, packet),
       exchange: (to, request, id) => host.exchangeGossip(to, request, id),
-      memberChanged,
+      ...callbacks,
       note: (event, message) => host.note(event, message),
     },
   )

@@ -37,10 +37,10 @@ export class ShardAddresses {
   gossipChanged(members: Iterable<GossipMember>): KnownShard[] {
     this.#byGossip.clear()
     const known: KnownShard[] = []
-    for (const { name, address, state, tags } of members) {
+    for (const member of members) {
+      const { name, address, tags } = member
       const { life: shardId } = tags
-      if (shardId === undefined || !isShardOf(this.#cluster, tags)) continue
-      if (state !== 'alive' && state !== 'suspect') continue
+      if (shardId === undefined || !isLiveShardOf(this.#cluster, member)) continue
       this.#byGossip.set(shardId, address)
       known.push({ life: shardId, name, address })
     }
@@ -48,6 +48,6 @@ export class ShardAddresses {
   }
 }
 
-function isShardOf(cluster: string, tags: Readonly<Record<string, string>>): boolean {
-  return tags.role === 'tickmesh' && tags.cluster === cluster
+export function isLiveShardOf(cluster: string, { state, tags }: GossipMember): boolean {
+  return tags.role === 'tickmesh' && tags.cluster === cluster && (state === 'alive' || state === 'suspect')
 }

@@ -33,8 +33,6 @@ export type BugRecord = readonly [bug: number, code: number]
 export interface StandbyHead {
   readonly game: string
   readonly schema: number
-  /** Always empty. Standbys of protocol 4 require it. */
-  readonly build: string
   /** The game's build name, if it has one. With the schema, it is the version of the match. */
   readonly buildName?: string
   readonly tickRate: number
@@ -83,7 +81,6 @@ export function headOf(
   return {
     game: game.id,
     schema: game.schemaHash,
-    build: '',
     ...(game.build !== undefined && { buildName: game.build }),
     tickRate: game.tickRate,
     worldInts: game.worldInts,
@@ -131,7 +128,6 @@ const readHead = readerOf(
   record<StandbyHead>({
     game: NAME,
     schema: COUNT,
-    build: NAME,
     buildName: optional(NAME),
     tickRate: COUNT,
     worldInts: COUNT,

@@ -42,7 +42,6 @@ export function welcomeOf(
     ...(restartMs === undefined ? {} : { restartMs }),
     ...(seat === 0 ? {} : { ahead }),
     ...(created === undefined ? {} : { created }),
-    ...(world.timerReads && { marksTimers: true }),
     ...(world.mixesKeys && { mixesKeys: true }),
   }
 }

@@ -1,4 +1,4 @@
-/** Tables that stored matches and shards of earlier releases still have. Copies read them, and no room adopts them. */
+/** Tables that stored matches of earlier releases still have. Copies read them, and no room adopts them. */
 import { flag, optional } from '@tickmesh/shared/internal'
 import { table } from './replicated-table.ts'
 import { COUNT, NAME, STRING, TIME } from './state-change-validators.ts'

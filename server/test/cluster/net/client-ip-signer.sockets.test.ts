@@ -2,7 +2,7 @@
  * Tests connections that come through another shard (a proxy). The proxy passes on the client's own address with a
  * signature, and the server must use this address instead of the proxy's. Runs with each WebSocket library.
  */
-import { CLIENT_CAPABILITIES, PROTOCOL_VERSION, packControl } from '@tickmesh/shared/internal'
+import { PROTOCOL_VERSION, packControl } from '@tickmesh/shared/internal'
 import { expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { endingsInBackground } from '../../../../scripts/rigs/in-background.ts'
@@ -35,7 +35,7 @@ it.each(['ws', 'uWebSockets.js'] as const)(
         const socket = new WebSocket(server.url, { headers })
         await new Promise((resolve) => socket.once('open', resolve))
         const about = { protocol: PROTOCOL_VERSION, game: walkers.id, schema: walkers.schemaHash }
-        socket.send(packControl({ t: 'hello', ...CLIENT_CAPABILITIES, ...about, room: 'main' }))
+        socket.send(packControl({ t: 'hello', ...about, room: 'main' }))
         await new Promise((resolve) => socket.once('message', resolve))
         socket.close()
       }

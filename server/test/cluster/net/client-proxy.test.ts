@@ -2,7 +2,7 @@ import { createLinkPair, decodeControl, type HelloMessage, VirtualScheduler } fr
 import { expect, it } from 'vitest'
 import { ClientProxy } from '../../../src/cluster/net/client-proxy.ts'
 
-const HELLO: HelloMessage = { t: 'hello', protocol: 4, game: 'walkers', schema: 1, room: 'den' }
+const HELLO: HelloMessage = { t: 'hello', protocol: 5, game: 'walkers', schema: 1, room: 'den' }
 const [OURS, OTHER] = ['0000000000000001', '0000000000000002'] as const
 const URL = 'ws://game.example/tickmesh'
 

@@ -8,7 +8,7 @@ import { afterEach, expect, it } from 'vitest'
 import { ClientProxy } from '../../../src/cluster/net/client-proxy.ts'
 import { WsTransport } from '../../../src/transport/ws-transport.ts'
 
-const HELLO: HelloMessage = { t: 'hello', protocol: 4, game: 'walkers', schema: 1, room: 'den' }
+const HELLO: HelloMessage = { t: 'hello', protocol: 5, game: 'walkers', schema: 1, room: 'den' }
 const server = createServer()
 
 afterEach(() => void server.close())

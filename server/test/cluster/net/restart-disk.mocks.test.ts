@@ -28,7 +28,7 @@ vi.mock('node:fs/promises', async (real) =>
 
 const EPOCH = { generation: 7, view: 3, k: 2 }
 const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, secretSeed: 3, publicSeed: 4 }
-const about = packHead({ game: 'dens', build: '', created: {}, ...SIZES })
+const about = packHead({ game: 'dens', created: {}, ...SIZES })
 const session = Uint8Array.of(0)
 // A reader of the file looks only at the first bytes of a record, which have its tick.
 const keyframe = { tick: 10, about, journal: Uint8Array.of(10, 0, 0, 0, 0, 0), session }

@@ -50,7 +50,6 @@ function bytes(of: number, length = 5): Uint8Array {
 const HEAD: StandbyHead = {
   game: 'dens',
   schema: 1,
-  build: 'first',
   tickRate: 60,
   worldInts: 9,
   historyTicks: 5,

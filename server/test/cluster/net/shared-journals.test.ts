@@ -12,7 +12,7 @@ import { EFFECTS } from '../../../src/room/effects/replicated-side-effects.ts'
 import { CLOSING } from '../../../src/room/lifecycle/closing-state.ts'
 
 const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, secretSeed: 3, publicSeed: 4 }
-const about = packHead({ game: 'dens', build: '', created: {}, ...SIZES })
+const about = packHead({ game: 'dens', created: {}, ...SIZES })
 const EPOCH = { generation: 1, view: 1, k: 1 }
 const RUNNING = { tick: 20, about, journal: Uint8Array.of(20, 0, 0, 0, 0, 0), session: packNotes([]) }
 const ENDED = { ...RUNNING, session: packNotes([CLOSING.noteOf({ message: 'over', stage: 'ended' })]) }

@@ -1,6 +1,6 @@
 /** Tests that a room's owner and its standbys can read each other's messages, and refuse malformed ones. */
 
-import { encodeControl } from '@tickmesh/shared/internal'
+import { encodeControl, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { describe, expect, it } from 'vitest'
 import { unpackEnvelope } from '../../../src/cluster/net/peer-codec.ts'
 import {
@@ -45,7 +45,7 @@ function comparable(message: StandbyMessage | undefined): string {
 /** As msgpack, which can also carry a malformed commit. */
 function sent(body: unknown): unknown {
   const limits = { maxBytes: 2 ** 23, maxStringBytes: 2 ** 23, maxDepth: 16, maxElements: 2 ** 20 }
-  return unpackEnvelope(encodeControl([lifeOf(1), lifeOf(2), 'standby', body], limits), 'c')?.body
+  return unpackEnvelope(encodeControl([PROTOCOL_VERSION, lifeOf(1), lifeOf(2), 'standby', body], limits), 'c')?.body
 }
 
 describe('standby messages', () => {

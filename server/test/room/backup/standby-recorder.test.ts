@@ -176,7 +176,6 @@ describe('session notes', () => {
   const head: StandbyHead = {
     game: 'g',
     schema: 0xffff_ffff,
-    build: 'b',
     tickRate: 60,
     worldInts: 9,
     historyTicks: 9,

@@ -73,9 +73,8 @@ export interface HelloMessage {
   readonly created?: PlainObject
   /** True if the client's game is `watchable`, which the schema hash does not cover. */
   readonly takesWatch?: boolean
-  /** See capabilities.ts for these two. A shard that proxies the hello passes them on. */
-  readonly takesLifetimes?: boolean
-  readonly patchesLists?: boolean
+  /** Only from a bot in the server's own process: it reads the world from the room, and needs no snapshots. */
+  readonly direct?: boolean
   /** Asks for a quiet connection. Only a game without entities and inputs gets one. */
   readonly takesQuiet?: boolean
   /** Which level the client has from an earlier connection to this room, and how many of its bytes. */
@@ -215,8 +214,6 @@ export interface WelcomeMessage {
   readonly holdsInputs?: boolean
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean
-  /** True in a game with timers. Only clients of 0.9.0 read it. */
-  readonly marksTimers?: boolean
   /** A VIEW message with the client's whole view follows. */
   readonly sendsView?: boolean
   /** The connection is quiet: it has short forms, and without standbys only one heartbeat in this many ms. */

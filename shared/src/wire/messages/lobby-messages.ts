@@ -183,8 +183,8 @@ export interface QueueProgress {
 
 export type LobbyServerMessage =
   | ({ readonly t: 'queued'; readonly q: number } & QueueProgress)
-  /** `resume` is a secret: see `LobbyHello`. Only clients of 0.9.0 read `confirms`. */
-  | { readonly t: 'lobby-welcome'; readonly you: string; readonly resume?: string; readonly confirms?: boolean }
+  /** `resume` is a secret: see `LobbyHello`. */
+  | { readonly t: 'lobby-welcome'; readonly you: string; readonly resume?: string }
   /**
    * Changes of the room list: `put` has new and changed rooms, and `gone` the ids of removed ones. If `all` is true,
    * `put` replaces the list, and the next messages add the rooms that did not fit. `rooms` and `players` are the totals

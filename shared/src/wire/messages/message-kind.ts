@@ -34,5 +34,5 @@ export const SHORT_GOT = 15
 /** From server to client, only on a quiet connection: the short form of `attr`. */
 export const SHORT_ATTR = 16
 
-/** Raise this with every change that an older client or server would misread. The handshake compares it. */
-export const PROTOCOL_VERSION = 4
+/** Raise this with every change that an older client, server or shard would misread. Each of them compares it. */
+export const PROTOCOL_VERSION = 5

@@ -2,7 +2,7 @@
 import type { JoinOverOptions, Room } from '@tickmesh/client'
 import type { Rules } from '@tickmesh/server/host'
 import { type Game, type InputSample, NetError, SeededRandom, type Shape } from '@tickmesh/shared'
-import { CLIENT_CAPABILITIES, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { Lab, type LabOptions } from '../lab.ts'
 import { sendRandomMessages } from '../random-messages.ts'
 import { randomPlayer } from '../random-player.ts'
@@ -77,7 +77,6 @@ export class ThrowawayMatch {
       schema: page.schemaHash,
       room: id,
       resume,
-      ...CLIENT_CAPABILITIES,
     }
     const player = { room: id, options: { name }, path: { rttMs: 20 }, displayHz: 0, ...(plays && { sample }), report }
     try {
