@@ -143,6 +143,7 @@ export {
   writeRecord,
 } from './journal/format.ts'
 export { isSchemaOf, isVersionOf } from './journal/former-rules/former-schema.ts'
+export { formerSecretSource } from './journal/former-rules/former-secrets.ts'
 export { bestVariant, variantsOf } from './journal/former-rules/former-variants.ts'
 export { gameAsRecorded } from './journal/former-rules/game-as-recorded.ts'
 export type { JournalProblem } from './journal/journal-error.ts'
@@ -276,6 +277,7 @@ export {
   nearPredictionOf,
   type PartialPrediction,
 } from './sim/near-prediction.ts'
+export { loggedSource, MAX_LOGGED_DRAWS, SecretDraws, type SecretSource } from './sim/secret-draws.ts'
 export { Simulation } from './sim/simulation.ts'
 export { GAME_STEP, MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepGate } from './sim/step-gate.ts'

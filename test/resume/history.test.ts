@@ -90,7 +90,7 @@ describe('the past of a room', () => {
     expect(calls.count).toBe(before)
     const replay = await checked(clip, game)
     expect([...replay.world.ints]).toEqual([...core().match.sim.world.ints])
-    expect([replay.players.size, replay.journal.head.secretSeed]).toEqual([1, 0])
+    expect([replay.players.size, replay.journal.head.secretSeed]).toEqual([1, undefined])
   })
 
   it('is packed and read in slices, between which the ticks of a large room run', { tags: ['long'] }, async () => {

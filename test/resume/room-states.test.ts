@@ -1,6 +1,6 @@
 /** Takes every state of a room through every way in which a match goes on. */
 import { packOrphanedData } from '@tickmesh/shared/internal'
-import { defineState, SeededRandom } from 'tickmesh'
+import { defineState } from 'tickmesh'
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { idOfEdit } from '../../server/src/features/deliveries/delivery-ids.ts'
@@ -29,6 +29,7 @@ const {
   JOIN_EFFECTS: _joinEffects,
   JOIN_STAKES: _joinStakes,
   CHARACTER_COPIES: _copies,
+  RANDOM: _random,
   ...ADOPTED_STATES
 } = ROOM_STATES
 
@@ -39,12 +40,6 @@ const CASES: Record<keyof typeof ADOPTED_STATES, Case> = {
       yard.room.setSeats(3)
     })
     return () => expect(yard.core.match.listing).toEqual({ attributes: { mode: 'tag' }, seats: 3 })
-  },
-  async RANDOM(yard) {
-    yard.room.random()
-    const twin = new SeededRandom(0)
-    twin.restore(yard.core.match.random.state())
-    return (isKept) => expect(yard.room.random() === twin.next()).toBe(isKept)
   },
   async PRIVATE_STATE(yard) {
     yard.room.call(() => {

@@ -217,7 +217,7 @@ export class Script {
       try {
         gains.results.push([name, OPERATIONS[name]?.(scope as RulesScope & StepScope, n)])
         this.succeeded.add(name)
-        if (name === 'Room.random') gains.draws++
+        if (DRAWING.has(name)) gains.draws++
       } catch (error) {
         if (error instanceof TypeError) this.#ground.fault(`${name} has thrown ${error.stack}`)
         if (!catches) throw error
@@ -268,6 +268,9 @@ export class Script {
     }
   }
 }
+
+/** Each of these draws one number, because it chooses among a power of two. */
+const DRAWING = new Set(['Room.random', 'Room.randomInt', 'Room.pick', 'Room.shuffle'])
 
 const noGains = (): Gains => ({ results: [], entities: [], timers: [], draws: 0 })
 

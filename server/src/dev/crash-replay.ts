@@ -4,7 +4,7 @@
  *
  * Not repeated: `opaque` from before the tick, a shot's origin as its client drew it, what the earlier ticks of late inputs
  * did beyond the player's own entities, and the character of a player who joined in that tick. Inputs and messages are
- * lost if the schema has changed or the whole process crashed.
+ * lost if the schema has changed or the whole process crashed. In the latter case, so are the secret random numbers.
  */
 import { type CloseReason, NetError } from '@tickmesh/shared'
 import { type Link, runToCompletion } from '@tickmesh/shared/internal'
@@ -24,6 +24,7 @@ import { NO_LINK } from '../room/connection/player-connection.ts'
 import { RUN, SAVED_ROWS } from '../room/state/save-session-state.ts'
 import type { Requests } from '../store/database.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
+import { drawsToRepeat } from './crash-draws.ts'
 
 export interface DevServerParts {
   readonly host: () => KeepingHost
@@ -77,6 +78,8 @@ export class CrashReplay implements ReplayedMatch {
       const message = `the crash file lacks these properties of player.identity: ${leftOutOfIdentities.join(', ')}. If the failed tick or onRestore reads one, add it to the server's option crashIdentity.`
       log({ level: 'warn', event: 'crash-identity-cut', message, room: id })
     }
+    const draws = drawsToRepeat(failedTick, replica)
+    if (draws !== undefined) room.match.random.repeat(draws)
     hideClients(room)
     DebugPause.of(room, log)
     const seats = players.map(({ seat }) => seat)

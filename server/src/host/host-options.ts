@@ -51,7 +51,7 @@ export interface HostOptions {
   /** Seed for all random values that `entropy` does not provide. Tests pass a fixed seed. */
   readonly seed?: number
   /**
-   * Returns 32 unpredictable random bits, for room seeds, player ids and resume tokens. The default is a sequence
+   * Returns 32 unpredictable random bits, for room keys, player ids and resume tokens. The default is a sequence
    * computed from `seed`, which clients could guess: use it only in tests.
    */
   readonly entropy?: () => number

@@ -20,7 +20,6 @@ export interface RecordedMatch {
   readonly from: GameDescription
   /** The match at the tick after which it continues. It is only read. */
   readonly match: Replica
-  readonly secretSeed: number
   /** In a rollback: the rules of the recorded version, for their `upgrade.back`. */
   readonly fromRules: object | undefined
   /** The store of the host. With it, each player gets a new character, if the rules declare a character. */
@@ -34,7 +33,7 @@ export interface RecordedMatch {
 export function resumeRecording(
   host: { readonly game: NextVersion['game']; readonly runner: Pick<RoomRunner, 'restoreRoom'> },
   rules: object,
-  { room: id, from, match, secretSeed, fromRules = {}, database }: RecordedMatch,
+  { room: id, from, match, fromRules = {}, database }: RecordedMatch,
 ): string[] {
   const { game, world } = match.sim
   const stateTables = new ReplicaStateTables()
@@ -45,7 +44,7 @@ export function resumeRecording(
   if (character && database) giveCharacters(stateTables, database, character.definition, players)
   const head = {
     ...{ game: game.id, schema: game.schemaHash, tickRate: game.tickRate, worldInts: game.worldInts },
-    ...{ historyTicks: 1, secretSeed, publicSeed: world.seed, created: {} },
+    ...{ historyTicks: 1, publicSeed: world.seed, created: {} },
   }
   const { back, renamedFrom } = functionsOf(fromRules)
   const origin = { from, renamedFrom, back: back && packDowngrade(match, back), level: packedLevelOf(world)?.bytes }

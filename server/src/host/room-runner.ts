@@ -3,7 +3,7 @@
  * a room's game code throws, the others go on, and the folder `recovery` decides what becomes of it.
  */
 
-import { type CloseReason, NetError } from '@tickmesh/shared'
+import { type CloseReason, NetError, SeededRandom } from '@tickmesh/shared'
 import { type EpochTriple, hash32, isRegionalCode } from '@tickmesh/shared/internal'
 import { hashOf } from '#secret-hash'
 import { HAS_SHARDS } from '#shards'
@@ -20,6 +20,7 @@ import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import { EffectDispatcher } from '../room/effects/effect-dispatcher.ts'
 import { restoreToEnd } from '../room/lifecycle/restore-to-end.ts'
+import { RoomKey } from '../room/match/room-key.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
 import type { Keyframe, StandbyStream } from '../room/match/standby-stream.ts'
 import type { TickTimers } from '../room/rules/tick-timers.ts'
@@ -110,6 +111,7 @@ export class RoomRunner {
   private readonly places = new WeakMap<ServerRoom, RoomPlace | undefined>()
   private readonly options: HostOptions
   private readonly maxRooms: number
+  private readonly keyEntropy: () => number
   private readonly dispatcher: EffectDispatcher
   private readonly adoptedTimers = new Map<string, TickTimers>()
   private readonly settings: ReturnType<typeof roomSettings>
@@ -119,6 +121,9 @@ export class RoomRunner {
     this.parts = parts
     this.options = options
     this.maxRooms = options.maxRooms ?? DEFAULT_MAX_ROOMS
+    // In a test, keys have a sequence of their own, so that a room which resumes does not shift the ids of later players.
+    const testKeys = new SeededRandom(~(options.seed ?? 0))
+    this.keyEntropy = options.entropy ?? (() => testKeys.uint32())
     this.dispatcher = keeper?.effectKeys ?? new EffectDispatcher()
     this.dispatcher.calls.crashes = crashes
     this.dispatcher.clock = { wallMs: options.wallMs ?? (() => timer.nowMs()), clusterMs: options.clusterMs }
@@ -222,8 +227,7 @@ export class RoomRunner {
     }
     if (this.loop.headroom.shortage(need) !== undefined) throw parts.noMemory()
     this.loop.headroom.memory?.opening()
-    const secretSeed = entropy()
-    const begins = { secretSeed, publicSeed: hash32(secretSeed, entropy(), 0, 0) | 0 }
+    const begins = { publicSeed: hash32(entropy(), entropy(), 0, 0) | 0 }
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
@@ -272,7 +276,7 @@ export class RoomRunner {
   private makeRoom(
     id: string,
     { game, rules, codecs }: HostedGame,
-    begins: Pick<RoomOptions, 'secretSeed' | 'publicSeed' | 'clusterOffsetMs'>,
+    begins: Pick<RoomOptions, 'publicSeed' | 'clusterOffsetMs'>,
     cluster: RoomPlace | undefined,
     schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ): ServerRoom {
@@ -294,6 +298,7 @@ export class RoomRunner {
       hashOf,
       clusterOffsetMs: clusterMs === undefined ? 0 : clusterMs() - timer.nowMs(),
       ...(roomOptions && { created: roomOptions }),
+      key: new RoomKey(this.keyEntropy),
       ...begins,
       ...cluster,
       serverEffects: this.options.crashReplay?.skip(ranking) ?? ranking,
@@ -382,11 +387,11 @@ export class RoomRunner {
     const time = { clusterMs: clusterMs?.() ?? nowMs, nowMs, isPlanned: pendingInputs !== undefined }
     if (!time.isPlanned) replica.skipRest(time.clusterMs)
     const clusterOffsetMs = roomOffsetMs(replica, time)
-    const { secretSeed, publicSeed } = replica.head
+    const { publicSeed } = replica.head
     const { tick, book } = replica.match
     const timeline = { tickZeroMs: book.epochMs - clusterOffsetMs, nextTick: tick + 1 }
     const hosted = this.parts.games.need(replica.match.sim.game.id)
-    const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs }, cluster, (made, batchTicks) =>
+    const room = this.makeRoom(id, hosted, { publicSeed, clusterOffsetMs }, cluster, (made, batchTicks) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline, batchTicks),
     )
     room.restore(replica, pendingInputs)
@@ -403,12 +408,12 @@ export class RoomRunner {
   }
 
   private closeUnregistered(id: string, replica: RoomReplica) {
-    const { secretSeed, publicSeed, created } = replica.head
+    const { publicSeed, created } = replica.head
     const hosted = this.parts.games.need(replica.game.id)
     const timeline = { tickZeroMs: replica.match.book.epochMs, nextTick: replica.tick + 1 }
     // Nothing may reach a new match with this id.
     const place = { standby: UNCOPIED.standby, created, adoptedTimers: new Map(), onEffectsDone() {} }
-    const room = this.makeRoom(id, hosted, { secretSeed, publicSeed, clusterOffsetMs: 0 }, place, (made) =>
+    const room = this.makeRoom(id, hosted, { publicSeed, clusterOffsetMs: 0 }, place, (made) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica)

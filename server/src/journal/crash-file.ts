@@ -15,13 +15,14 @@ import type { TriedDelivery } from '../features/deliveries/tried-deliveries.ts'
 import type { CrashReport, FailedTick } from '../host/recovery/crash-report.ts'
 import type { SentView } from '../interest/sent-views.ts'
 import type { LateEntityCopy } from '../room/late-inputs/late-entity-copy.ts'
+import type { TickDraws } from '../room/match/room-random.ts'
 import type { Keyframe } from '../room/match/standby-stream.ts'
 import { isWho } from '../room/players/session-state.ts'
 import type { HandledAnswer } from '../room/rules/effect-answers.ts'
 import type { LateFailure } from '../room/rules/late-tick-runner.ts'
 import { ANY_DATA, COUNT, NAME, STRING } from '../room/state/state-change-validators.ts'
 
-/** Version 1 has no edits, and its deliveries are among the `answers`. */
+/** Version 1 has no edits and no draws, and its deliveries are among the `answers`. */
 const VERSION = 2
 const MAX_BYTES = 64 * 1024 * 1024
 const MAX_ITEMS = 1_048_576
@@ -50,6 +51,7 @@ const FAILED_TICK = record<FailedTick>({
   ),
   inputs: listOf(INTS, MAX_ITEMS),
   late: optional(LATE_FAILURE),
+  draws: optional(record<TickDraws>({ rules: INTS, steps: INTS })),
   views: optional(
     listOf(record<SentView>({ seat: COUNT, tick: COUNT, rows: INTS, lags: INTS, origins: INTS }), MAX_ITEMS),
   ),

@@ -21,7 +21,7 @@ import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import { Commit } from './match/commit.ts'
 import { Match, watchedTicksOf } from './match/match.ts'
 import { PrivateState } from './match/private-state.ts'
-import { LobbyListingState, RandomGeneratorState } from './match/replicated-match-state.ts'
+import { LobbyListingState } from './match/replicated-match-state.ts'
 import { RoomGuard } from './match/room-guard.ts'
 import { inputWaitMsOf, type RoomOptions } from './match/room-options.ts'
 import { RoomTickClock } from './match/room-tick-clock.ts'
@@ -99,7 +99,6 @@ export function assembleCore(
     rules.answers && new EffectAnswers({ match, hooks, effects, players, handle: time.handle }, options),
   )
   states.add(new LobbyListingState(match))
-  states.add(new RandomGeneratorState(match))
   const privateState = states.add(rules.state && new PrivateState(rules.state, match.transaction))
   states.add(closingState(closePolicy))
   const graces = new GracePeriods(game, options)

@@ -44,6 +44,7 @@ import type { CommandDispatcher } from './rules/command-dispatcher.ts'
 import type { EffectAnswers } from './rules/effect-answers.ts'
 import { HeldEffects } from './rules/held-effects.ts'
 import type { HookRunner } from './rules/hook-runner.ts'
+import { pick, randomInt, shuffle } from './rules/random-choices.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
 import { changeGrace, type GraceParts } from './seats/change-grace.ts'
 import type { Kicks } from './seats/kicks.ts'
@@ -373,10 +374,21 @@ export class RoomFacade {
     return isRated
   }
 
+  // Random numbers are not rolled back or stored, so an `async` rule may draw them, and an idle room stays idle.
   random(): number {
-    // Random numbers are not rolled back, so an `async` rule may draw them.
-    this.#parts.handle.wake()
     return this.#parts.match.random.next()
+  }
+
+  randomInt(min: number, max: number): number {
+    return randomInt(this.#parts.match.random, min, max)
+  }
+
+  pick<Item>(items: readonly Item[]): Item {
+    return pick(this.#parts.match.random, items)
+  }
+
+  shuffle<Item>(items: Item[]): Item[] {
+    return shuffle(this.#parts.match.random, items)
   }
 
   warn(player: Player, message: string): void {

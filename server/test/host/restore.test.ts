@@ -27,11 +27,10 @@ const shotsOf = (shards: TwoShards, server: TwoShards['first']): number[] =>
   [...shards.room(server).world.walker].map(({ shots }) => shots)
 
 describe('a room whose shard died', () => {
-  it('continues at the next tick with the same world, attributes, messages, timers, effects and random numbers', {
+  it('continues at the next tick with the same world, attributes, messages, timers and effects', {
     tags: ['long'],
   }, () => {
     const effects: string[] = []
-    const numbers: number[] = []
     const said: string[] = []
     const shards = twoShards({
       messages: {
@@ -58,7 +57,6 @@ describe('a room whose shard died', () => {
       before.setAttributes({ map: 'hills' })
       before.players.get(2)?.setAttributes({ name: 'Bo', points: 3 })
       before.list({ attributes: { mode: 'duel' } })
-      numbers.push(before.random(), before.random())
       before.effect('score', { points: 3 })
     })
     one.say('say', { text: 'hello', n: 1 })
@@ -66,14 +64,9 @@ describe('a room whose shard died', () => {
     const hash = shards.core.lifecycle.stop().hash
     const tick = shards.core.match.tick
     const x = [...before.world.walker].map((walker) => walker.x)
-    const next = shards.core.match.random.state()
     const core = takeOver(shards)
     expect(shards.replica.hash()).toBe(hash)
-    expect([core.match.tick, core.match.listing, core.match.random.state()]).toEqual([
-      tick,
-      { attributes: { mode: 'duel' } },
-      next,
-    ])
+    expect([core.match.tick, core.match.listing]).toEqual([tick, { attributes: { mode: 'duel' } }])
     const after = room(second)
     expect([...after.world.walker].map((walker) => walker.x)).toEqual(x)
     expect(after.attributes).toMatchObject({ map: 'hills' })

@@ -13,6 +13,7 @@ import { RoomClosePolicy } from '../../src/room/lifecycle/room-close-policy.ts'
 import { Commit } from '../../src/room/match/commit.ts'
 import { Match } from '../../src/room/match/match.ts'
 import { RoomGuard } from '../../src/room/match/room-guard.ts'
+import { RoomKey } from '../../src/room/match/room-key.ts'
 import type { RoomOptions } from '../../src/room/match/room-options.ts'
 import { RoomTickClock } from '../../src/room/match/room-tick-clock.ts'
 import { MessageInbox } from '../../src/room/messages/message-inbox.ts'
@@ -88,7 +89,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   }
   const options: RoomOptions = {
     hashOf,
-    ...{ id: 'main', publicSeed: 1, secretSeed: 2, development: false, syncTest: false, maxRewindMs: 500 },
+    ...{ id: 'main', publicSeed: 1, key: new RoomKey(() => 2), development: false, syncTest: false, maxRewindMs: 500 },
     maxInputWaitMs: 0,
     ...{ stuckMs: 5_000, fullFramesPerSecond: 4, messagesAhead: 256, idleMs: 5_000, graceMs: 10_000 },
     ...{ log: () => {}, clock, timer, onEnd: ({ message }) => void calls.push(message) },

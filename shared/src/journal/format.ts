@@ -55,7 +55,8 @@ export interface JournalHead {
   readonly worldInts: number
   /** For how many ticks the server keeps past worlds, to judge shots (`ctx.seenBy`). */
   readonly historyTicks: number
-  readonly secretSeed: number
+  /** Only in files of 0.9.0 and earlier: the seed of `ctx.secretRandom`. Later files have the draws. */
+  readonly secretSeed?: number
   readonly room: string
   /** When the recording began, as a text for people. '' if it is not known. */
   readonly startedAt: string

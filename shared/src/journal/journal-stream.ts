@@ -9,6 +9,7 @@
 import { ByteWriter } from '../bytes/byte-writer.ts'
 import { assert, NetError } from '../errors/error.ts'
 import { type CompiledGame, HEADER_TICK } from '../game/compiled-game.ts'
+import { DRAW_WIDTH, MAX_LOGGED_DRAWS } from '../sim/secret-draws.ts'
 import type { Simulation } from '../sim/simulation.ts'
 import { STAMP_WIDTH } from '../sim/tick-inputs.ts'
 import { copyWorld, saveWorld } from '../world/copy-and-compare.ts'
@@ -31,6 +32,8 @@ export const STREAM_INPUTS = 1
 export const STREAM_STATES = 2
 /** The record stands for all ticks of an idle period, or for ticks whose changes the next record has. */
 export const STREAM_STILL = 3
+/** Like `STREAM_INPUTS`, for a tick whose steps have drawn secret random numbers. The record has these, too. */
+export const STREAM_INPUTS_AND_DRAWS = 4
 
 const FIRST_BYTES = 16_384
 const MAX_BYTES = 2 ** 30
@@ -101,7 +104,8 @@ export class JournalStream {
   tick(notes: readonly JournalNote[], wanted: StreamMode): Uint8Array {
     const { game, sim } = this
     const { tick } = sim.world
-    const isRepeatable = sim.inputs.isRepeatable && sim.events.count(tick) <= LISTED_EVENTS
+    const isListed = sim.events.count(tick) <= LISTED_EVENTS && (sim.secrets?.countIn(tick) ?? 0) <= MAX_LOGGED_DRAWS
+    const isRepeatable = sim.inputs.isRepeatable && isListed
     const mode = isRepeatable && this.watchesSteps ? wanted : 'states'
     const hasInputs = mode === 'inputs' && !this.opaqueIsOld
     const hasOpaque = !hasInputs && game.opaque !== undefined && (mode === 'inputs' || tick % game.tickRate === 0)
@@ -167,13 +171,16 @@ export class JournalStream {
     const all = eventsNote === undefined ? notes : [...notes, eventsNote]
     const packed = all.length === 0 ? NO_BLOBS : all.map(packNote)
     const hash = hashTickSigned(sim, tick)
+    const draws = hasInputs && sim.secrets?.countIn(tick) ? sim.secrets.logOf(tick) : undefined
     if (hasInputs) settleAll(game, after)
     saveProgress(sim.context, this.progress)
     this.endedTick = tick
     do {
       writer.start(this.bytes)
-      writer.u8(hasInputs ? STREAM_INPUTS : STREAM_STATES)
+      if (draws !== undefined) writer.u8(STREAM_INPUTS_AND_DRAWS)
+      else writer.u8(hasInputs ? STREAM_INPUTS : STREAM_STATES)
       writer.varint(tick)
+      if (draws !== undefined) writeDraws(writer, draws)
       if (hasInputs) this.writeWorld(writer, ended, before)
       this.writePlayers(writer)
       this.writeWorld(writer, hasInputs ? after : ended, ints)
@@ -338,6 +345,16 @@ export class JournalStream {
       last = at
     }
     writer.u8(0)
+  }
+}
+
+/** Leaves out each draw's tick: a tick with late ticks is recorded as its result. */
+function writeDraws(writer: ByteWriter, log: Int32Array): void {
+  writer.varint(log.length / DRAW_WIDTH)
+  for (let at = 0; at < log.length; at += DRAW_WIDTH) {
+    writer.signedVarint(log[at + 1] ?? 0)
+    writer.signedVarint(log[at + 2] ?? 0)
+    writer.u32(log[at + 3] ?? 0)
   }
 }
 

@@ -32,7 +32,6 @@ export interface JournalWriterOptions {
   readonly sink: JournalSink
   readonly sim: Simulation
   readonly history: SnapshotRing
-  readonly secretSeed: number
   readonly room: string
   /** When the recording begins, as a human-readable string, such as an ISO date. */
   readonly startedAt?: string
@@ -53,7 +52,7 @@ const MAX_REASON_LENGTH = 500
 
 export function journalHead(
   { game, world }: Simulation,
-  about: Pick<JournalHead, 'historyTicks' | 'secretSeed' | 'room' | 'startedAt'>,
+  about: Pick<JournalHead, 'historyTicks' | 'room' | 'startedAt'>,
 ): JournalHead {
   const { id, schemaHash: schema, tickRate, worldInts } = game
   return { game: id, schema, tickRate, worldInts, ...about, stepRules: STEP_RULES, ...revisionNote(world) }
@@ -77,11 +76,11 @@ export class JournalWriter {
 
   /** Create this object between two ticks of the simulation. */
   constructor(options: JournalWriterOptions) {
-    const { sim, history, secretSeed, room, startedAt = '' } = options
+    const { sim, history, room, startedAt = '' } = options
     this.options = options
     this.tick = sim.world.tick
     this.stream = new JournalStream(sim, history)
-    this.records = [headRecord(journalHead(sim, { historyTicks: history.capacity, secretSeed, room, startedAt }))]
+    this.records = [headRecord(journalHead(sim, { historyTicks: history.capacity, room, startedAt }))]
     this.addLevel()
     this.keyframe()
   }

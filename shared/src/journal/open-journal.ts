@@ -240,7 +240,17 @@ function corrupt(offset: number, problem: string): JournalError {
 
 function isHead(value: unknown): value is JournalHead {
   if (!isObject(value)) return false
-  const { game, schema, tickRate, worldInts, historyTicks, secretSeed, room, startedAt, physicsRevision = 1 } = value
+  const {
+    game,
+    schema,
+    tickRate,
+    worldInts,
+    historyTicks,
+    secretSeed = 0,
+    room,
+    startedAt,
+    physicsRevision = 1,
+  } = value
   const numbers = [schema, tickRate, worldInts, historyTicks, secretSeed, physicsRevision]
   return (
     [game, room, startedAt].every((text) => typeof text === 'string') &&

@@ -8,6 +8,7 @@ import { ByteReader } from '../bytes/byte-reader.ts'
 import { describeDifference } from '../diagnostics/sync-test.ts'
 import { describeThrown } from '../errors/error.ts'
 import type { CompiledGame, CompiledPress } from '../game/compiled-game.ts'
+import { loggedSource, MAX_LOGGED_DRAWS, SecretDraws } from '../sim/secret-draws.ts'
 import { Simulation } from '../sim/simulation.ts'
 import { type IncrementalWork, runToCompletion } from '../time/incremental-work.ts'
 import { liveInts } from '../world/copy-and-compare.ts'
@@ -16,17 +17,19 @@ import { pressOffset } from '../world/input-view.ts'
 import { rememberWorld } from '../world/scratch-world-copy.ts'
 import { SnapshotRing } from '../world/snapshot-ring.ts'
 import { FORMER_STEP_RULES } from './format.ts'
+import { formerSecretSource } from './former-rules/former-secrets.ts'
 import { JournalError } from './journal-error.ts'
 import { addNotedEvents, readEvents } from './journal-events.ts'
 import { type EventsNote, JournalMetadata, type JournalNote, unpackNote } from './journal-metadata.ts'
-import { STREAM_INPUTS, STREAM_STATES, STREAM_STILL } from './journal-stream.ts'
+import { STREAM_INPUTS, STREAM_INPUTS_AND_DRAWS, STREAM_STATES, STREAM_STILL } from './journal-stream.ts'
 import { keepOpaque, loadKeptOpaque } from './opaque-state.ts'
 import { progressWidth, resumeAfter } from './resume-simulation.ts'
 import { hashTick, settleAll, WorldDeltaReader } from './world-delta.ts'
 
 export interface ReplicaHead {
   readonly historyTicks: number
-  readonly secretSeed: number
+  /** Only in files of 0.9.0 and earlier. */
+  readonly secretSeed?: number | undefined
   /** By default today's. */
   readonly stepRules?: number
   /** By default the newest one. */
@@ -59,6 +62,7 @@ export class Replica {
   private readonly differences: WorldDeltaReader
   private readonly scratch: Int32Array
   private readonly progress: Int32Array
+  private readonly secrets: SecretDraws
   /** Notes that are read, and whose events the log still lacks. */
   private readonly eventsNotes: EventsNote[] = []
   private computedTick = 0
@@ -83,11 +87,14 @@ export class Replica {
     this.game = game
     this.source = source
     this.history = storage?.history ?? new SnapshotRing(head.historyTicks, game)
+    this.secrets = new SecretDraws(
+      head.secretSeed === undefined ? loggedSource([]) : formerSecretSource(head.secretSeed),
+    )
     this.sim = new Simulation(game, {
       side: 'server',
       development: false,
       snapshots: this.history,
-      secretSeed: head.secretSeed,
+      secrets: this.secrets,
       eventTicks: EVENT_TICKS,
       events: storage?.events,
     })
@@ -171,7 +178,7 @@ export class Replica {
     if (this.failure !== undefined) throw this.failure
     const { sim, reader } = this
     const kind = reader.start(record).u8()
-    if (kind !== STREAM_INPUTS && kind !== STREAM_STATES && kind !== STREAM_STILL) throw this.misplaced(offset)
+    if (kind < STREAM_INPUTS || kind > STREAM_INPUTS_AND_DRAWS) throw this.misplaced(offset)
     const tick = this.readPlace(offset)
     const first = kind === STREAM_STILL ? tick - reader.varint() + 1 : tick
     if (first !== this.tick + 1 || first > tick) {
@@ -180,8 +187,9 @@ export class Replica {
     }
     this.guarded(() => {
       if (kind === STREAM_STILL) return this.skipTo(tick)
-      if (kind === STREAM_INPUTS) this.compute(tick)
-      else this.takeResult(tick)
+      if (kind === STREAM_INPUTS_AND_DRAWS) this.readDraws(tick)
+      if (kind === STREAM_STATES) this.takeResult(tick)
+      else this.compute(tick)
       this.readEvents(tick)
       this.readNotes()
       this.addNotedEvents()
@@ -260,6 +268,16 @@ export class Replica {
     const { offset, readTick: tick } = this
     const where = `${this.source} is damaged at byte ${offset}, in tick ${tick}`
     return new JournalError('corrupt', `${where}: ${problem}.`, { offset, tick })
+  }
+
+  private readDraws(tick: number): void {
+    const { reader } = this
+    const count = reader.varint()
+    const log: number[] = []
+    for (let n = 0; n < Math.min(count, MAX_LOGGED_DRAWS) && reader.ok; n++)
+      log.push(tick, reader.signedVarint(), reader.signedVarint(), reader.u32() | 0)
+    if (!reader.ok || count > MAX_LOGGED_DRAWS) throw this.damaged('the secret random numbers cannot be read')
+    this.secrets.source = loggedSource(log)
   }
 
   /** Runs the steps of a tick with its recorded inputs. */

@@ -45,7 +45,7 @@ export function resumeAfter(sim: Simulation, tick: number, progress: Int32Array)
 }
 
 /**
- * Makes `sim` a copy of another simulation, which must have the same game and the same secret seed, and must be between
+ * Makes `sim` a copy of another simulation, which must have the same game, and must be between
  * two ticks. It keeps its own step rules and revision of the physics. Past snapshots are not copied: see `copySnapshots`. With `takes`, `other` loses its lists, texts and grids,
  * which is much quicker than copying them.
  */

@@ -79,11 +79,6 @@ export class SeededRandom {
     return [this.#a, this.#b, this.#c, this.#counter]
   }
 
-  /** @internal */
-  isAt(state: RandomState): boolean {
-    return state[0] === this.#a && state[1] === this.#b && state[2] === this.#c && state[3] === this.#counter
-  }
-
   restore(state: RandomState): void {
     this.#a = state[0] | 0
     this.#b = state[1] | 0

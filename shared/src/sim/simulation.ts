@@ -27,6 +27,7 @@ import type { Table } from '../world/table.ts'
 import { FIRST_KEYED_ID, World } from '../world/world.ts'
 import type { DeterminismGuard } from './determinism-guard.ts'
 import type { SnapshotSource } from './lag-compensation/rewound-world.ts'
+import type { SecretDraws } from './secret-draws.ts'
 import { GAME_STEP, type QueuedCommand, SimulationContext } from './step-context.ts'
 import type { StepGate } from './step-gate.ts'
 import { TickInputs } from './tick-inputs.ts'
@@ -53,8 +54,8 @@ export interface SimulationOptions {
   readonly snapshots: SnapshotSource
   /** @internal A client's predicted ticks. A server has each tick among its `snapshots`. */
   readonly ticks?: SnapshotSource | undefined
-  /** Seed for `ctx.secretRandom`. Only the server has this seed. */
-  readonly secretSeed?: number
+  /** The numbers of `ctx.secretRandom`, which throws without them. A client has none. */
+  readonly secrets?: SecretDraws | undefined
   /** For how many ticks events are kept; 128 by default. */
   readonly eventTicks?: number
   /** @internal The log to use, in place of a new one for `eventTicks`. */
@@ -69,6 +70,8 @@ export class Simulation {
   readonly inputs: TickInputs
   readonly events: EventLog
   readonly context: SimulationContext
+  /** @internal */
+  readonly secrets: SecretDraws | undefined
   /** The client's own seat. 0 on the server. */
   seat = 0
   /** @internal */
@@ -84,6 +87,7 @@ export class Simulation {
   constructor(game: CompiledGame, options: SimulationOptions) {
     this.game = game
     this.#predicting = options.side === 'client'
+    this.secrets = options.secrets
     const blocks = options.blocks ?? game.blocks?.createStore()
     this.world = new World(game, { strict: options.development, hidesServerFields: this.#predicting, blocks })
     if (!this.#predicting) {
@@ -96,7 +100,7 @@ export class Simulation {
     this.context = new SimulationContext(this.world, this.inputs, this.events, {
       predicting: this.#predicting,
       strict: options.development,
-      secretSeed: options.secretSeed ?? 0,
+      secrets: options.secrets,
       snapshots: options.snapshots,
       ticks: options.ticks,
     })

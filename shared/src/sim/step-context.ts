@@ -17,6 +17,7 @@ import type { Table, World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
 import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
 import type { LateWorld } from './late-world.ts'
+import type { SecretDraws } from './secret-draws.ts'
 import type { StepGate } from './step-gate.ts'
 import type { StepObserver } from './step-observer.ts'
 import type { TickInputs } from './tick-inputs.ts'
@@ -46,7 +47,7 @@ export const GAME_STEP = -1
 export interface ContextOptions {
   readonly predicting: boolean
   readonly strict: boolean
-  readonly secretSeed: number
+  readonly secrets?: SecretDraws | undefined
   readonly snapshots: SnapshotSource
   readonly ticks?: SnapshotSource | undefined
 }
@@ -354,8 +355,10 @@ export class SimulationContext {
     return hashRandom(this.#live.seed, tick, this.entityId, first + this.draws++)
   }
 
+  /** As in `random`, a late press does not get the numbers of the guessed tick, which its player may have seen. */
   secretRandom(): number {
-    if (this.predicting)
+    const { secrets } = this.#options
+    if (secrets === undefined)
       throw usageError(
         'SERVER_ONLY',
         'ctx.secretRandom()',
@@ -365,7 +368,8 @@ export class SimulationContext {
         ],
       )
     this.unsteady = DRAWS
-    return hashRandom(this.#options.secretSeed, this.#tick, this.entityId, this.secretDraws++)
+    const index = this.#inputs.hasPress(this.seat) ? ~this.secretDraws++ : this.secretDraws++
+    return (secrets.draw(this.#eventTick, this.#tick, this.entityId, index) >>> 0) / 2 ** 32
   }
 }
 

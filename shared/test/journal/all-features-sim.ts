@@ -18,8 +18,10 @@ import {
 import {
   continueFrom,
   copySnapshots,
+  hash32,
   type JournalNote,
   JournalStream,
+  SecretDraws,
   Simulation,
   SnapshotRing,
   type StreamMode,
@@ -111,7 +113,7 @@ export class LivelySim {
       side: 'server',
       development: true,
       snapshots: this.history,
-      secretSeed: seed,
+      secrets: new SecretDraws({ bitsAt: (tick, entity, index) => hash32(seed, tick, entity, index) | 0 }),
     })
     if (readyFrom !== undefined) {
       continueFrom(this.sim, readyFrom.sim)

@@ -10,7 +10,7 @@ const game = defineGame({
 })
 
 it('a packed world is the keyframe of its moment, however long the match goes on meanwhile', () => {
-  const { sim, history } = new Replica(game, { historyTicks: 2, secretSeed: 1 })
+  const { sim, history } = new Replica(game, { historyTicks: 2 })
   const { world } = sim
   const ground = world.byName.ground as unknown as Grid<number>
   const play = (ticks: number) => {

@@ -22,7 +22,7 @@ it.each(['inputs', 'states'] as const)('a replica follows %s while a table grows
   const { world } = sim
   const stream = new JournalStream(sim, history)
   const replicaNow = () => {
-    const replica = new Replica(game, { historyTicks: 8, secretSeed: 0 })
+    const replica = new Replica(game, { historyTicks: 8 })
     replica.load(stream.keyframe([]))
     return replica
   }

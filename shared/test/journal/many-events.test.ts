@@ -25,7 +25,7 @@ function record() {
   const sim = new Simulation(game, { side: 'server', development: false, snapshots: history })
   const stream = new JournalStream(sim, history)
   const copy = () => {
-    const replica = new Replica(game, { historyTicks: 8, secretSeed: 0 })
+    const replica = new Replica(game, { historyTicks: 8 })
     replica.load(stream.keyframe([]))
     return replica
   }

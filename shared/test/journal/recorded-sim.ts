@@ -57,7 +57,7 @@ interface RecordOptions {
 export function recordSim(seed: number, ticks: number, options: RecordOptions = {}): Uint8Array {
   const random = new SeededRandom(seed)
   const history = new SnapshotRing(64, sparks.worldInts)
-  const sim = new Simulation(sparks, { side: 'server', development: true, snapshots: history, secretSeed: seed })
+  const sim = new Simulation(sparks, { side: 'server', development: true, snapshots: history })
   const { world, inputs } = sim
   const chunks: Uint8Array[] = []
   const sink = { write: (bytes: Uint8Array) => void chunks.push(bytes), end: () => {} }
@@ -71,7 +71,7 @@ export function recordSim(seed: number, ticks: number, options: RecordOptions = 
       ]),
     ]
   }
-  const writer = new JournalWriter({ sink, sim, history, secretSeed: seed, room: 'test', state })
+  const writer = new JournalWriter({ sink, sim, history, room: 'test', state })
   const row = new Int32Array(sparks.inputWidth)
   for (let tick = 1; tick <= ticks; tick++) {
     const notes: JournalNote[] = []

@@ -15,10 +15,10 @@ import { rounds } from '../../../scripts/rigs/rounds.ts'
 import { progressWidth, saveProgress } from '../../src/journal/resume-simulation.ts'
 import { LivelySim, lively } from './all-features-sim.ts'
 
-const HEAD = { historyTicks: 32, secretSeed: 5 }
+const HEAD = { historyTicks: 32 }
 
-function replicaOf(seed: number, game: CompiledGame = lively): Replica {
-  return new Replica(game, { ...HEAD, secretSeed: seed })
+function replicaOf(game: CompiledGame = lively): Replica {
+  return new Replica(game, HEAD)
 }
 
 /** Everything of a simulation that later ticks can depend on, or that clients may still ask for. */
@@ -48,7 +48,7 @@ function stateOf({ sim, history }: { readonly sim: Simulation; readonly history:
 /** Runs a match for this many ticks, with a replica (a copy of the match) that follows it. */
 function followed(seed: number, ticks: number, mode: StreamMode, game: CompiledGame = lively) {
   const owner = new LivelySim(seed)
-  const replica = replicaOf(seed, game)
+  const replica = replicaOf(game)
   replica.load(owner.stream.keyframe(owner.notesAt(0)))
   for (let tick = 1; tick <= ticks; tick++) replica.apply(owner.run(mode))
   return { owner, replica }
@@ -66,7 +66,7 @@ function problemOf(run: () => unknown): unknown {
 describe('a replica', () => {
   it('gets the world from a keyframe that has no room for all past snapshots', () => {
     const { owner } = followed(1, 100, 'inputs')
-    const replica = replicaOf(1)
+    const replica = replicaOf()
     const keyframe = owner.stream.keyframe(owner.notesAt(100), undefined, 1)
     expect(keyframe.length).toBeLessThan(owner.stream.keyframe(owner.notesAt(100)).length)
     replica.load(keyframe)
@@ -82,7 +82,7 @@ describe('a replica', () => {
       const random = new SeededRandom(seed)
       const mode = (): StreamMode => (modes === 'mixed' ? (random.next() < 0.5 ? 'inputs' : 'states') : modes)
       for (let tick = 1; tick <= from; tick++) owner.run(mode())
-      const replica = replicaOf(seed)
+      const replica = replicaOf()
       replica.load(owner.stream.keyframe(owner.notesAt(from)))
       expect(stateOf(replica)).toEqual(stateOf(owner))
       for (let n = 0; n < follow; n++) {
@@ -96,7 +96,7 @@ describe('a replica', () => {
       expect(replica.book.attributes).toEqual({ round: Math.floor(replica.tick / 50) })
       expect([...replica.book.players.keys()]).toEqual([1, 2, 3])
       const successor = new LivelySim(seed, replica)
-      const standby = replicaOf(seed)
+      const standby = replicaOf()
       standby.load(successor.stream.keyframe(successor.notesAt(replica.tick)))
       for (let n = 0; n < 200; n++) {
         owner.run('inputs')
@@ -169,7 +169,7 @@ describe('a replica', () => {
     const twin = new LivelySim(7)
     for (let tick = 1; tick <= 50; tick++) twin.run('inputs')
     const records = [owner.run('inputs'), twin.run('states')]
-    const replica = replicaOf(7)
+    const replica = replicaOf()
     const damage = (bytes: Uint8Array, edits: readonly (readonly [number, number])[], cut: number) => {
       const copy = bytes.slice(0, cut > 0 ? cut % bytes.length : bytes.length)
       for (const [at, value] of edits) if (copy.length > 0) copy[at % copy.length] = value

@@ -4,6 +4,7 @@ import { entityRef, int } from '../../src/fields/field.ts'
 import type { CompiledGame } from '../../src/game/compiled-game.ts'
 import type { StepContext } from '../../src/game/inferred-types.ts'
 import { axis2, press, stick } from '../../src/game/input.ts'
+import { SecretDraws } from '../../src/sim/secret-draws.ts'
 import { pressOffset } from '../../src/world/input-view.ts'
 import { FIRST_KEYED_ID } from '../../src/world/world.ts'
 import { duel, Match, MINE, PLAYER, ROCKET } from './duel.ts'
@@ -210,7 +211,7 @@ describe('commands', () => {
 })
 
 describe('randomness', () => {
-  function draws(side: 'server' | 'client', ids: readonly number[], secretSeed = 0): Map<number, number[]> {
+  function draws(side: 'server' | 'client', ids: readonly number[]): Map<number, number[]> {
     const drawn = new Map<number, number[]>()
     const game = defineGame({
       id: 'dice',
@@ -228,7 +229,10 @@ describe('randomness', () => {
         },
       },
     })
-    const match = new Match(game, { side, secretSeed })
+    const match = new Match(game, {
+      side,
+      secrets: side === 'server' ? new SecretDraws({ bitsAt: () => 0 }) : undefined,
+    })
     for (const id of ids) match.add(0, id, 1)
     match.tick(9)
     return drawn
@@ -251,15 +255,10 @@ describe('randomness', () => {
     expect(drawn[0]).not.toBe(drawn[1])
   })
 
-  it('that is secret depends only on the secret seed, and is refused on clients', () => {
-    const secret = (secretSeed: number) => {
-      const { sim } = new Match(duel, { secretSeed })
-      sim.step(1)
-      return [sim.context.secretRandom(), sim.context.secretRandom()]
-    }
-    expect(secret(1)).toEqual(secret(1))
-    expect(secret(1)).not.toEqual(secret(2))
-    expect(new Set(secret(1)).size).toBe(2)
+  it('that is secret covers 0 up to 1, and is refused on clients', () => {
+    const { sim } = new Match(duel, { secrets: new SecretDraws({ bitsAt: (_tick, _entity, index) => -index }) })
+    sim.step(1)
+    expect([sim.context.secretRandom(), sim.context.secretRandom()]).toEqual([0, 1 - 2 ** -32])
     const client = new Match(duel, { side: 'client', development: false })
     expect(() => client.sim.context.secretRandom()).toThrow(/SERVER_ONLY/)
   })

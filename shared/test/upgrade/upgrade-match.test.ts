@@ -24,7 +24,7 @@ import { upgradeMatch } from '../../src/upgrade/upgrade-match.ts'
 import type { UntypedUpgrade } from '../../src/upgrade/upgrade-rules.ts'
 import { pressOffset } from '../../src/world/input-view.ts'
 
-const HEAD = { historyTicks: 1, secretSeed: 1 }
+const HEAD = { historyTicks: 1 }
 
 const OLD = defineGame({
   id: 'g',

@@ -128,13 +128,11 @@ async function playOn<S extends Shape>(
 ): Promise<Failure | undefined> {
   const errors = new GameErrorCollector()
   const lab = new Lab({ keepsPlayers: true, game, rules, seed: match.tick, log: errors.log })
-  const { secretSeed } = journal.head
   const recorded = {
     room: ROOM,
     from: describeGame(journal.game),
     fromRules,
     match,
-    secretSeed,
     database: lab.database,
   }
   try {

@@ -42,8 +42,7 @@ export class ReplayClip {
     this.lastTick = past.lastTick
     this.shots = shots.filter(({ tick }) => tick > this.firstTick)
     this.stretches = past.stretches.map((stretch) => ({ ...stretch, records: [...stretch.records] }))
-    // Results need no seed. With it, the owner of the file could foresee the secret numbers of the running match.
-    this.head = journalHead(parts.match.sim, { historyTicks: 1, secretSeed: 0, room: parts.options.id, startedAt: '' })
+    this.head = journalHead(parts.match.sim, { historyTicks: 1, room: parts.options.id, startedAt: '' })
   }
 
   /**

@@ -47,11 +47,10 @@ export class JournalRecorder implements RoomFeature, Stepper {
   private openWriter(): void {
     const { match, options } = this.parts
     const { sink, startedAt } = this.recording
-    const { secretSeed, id: room } = options
     const { sim, history } = match
     const taker = new MetadataChangeTracker(this.parts)
     const state = () => taker.state()
-    this.open = { taker, writer: new JournalWriter({ sink, sim, history, secretSeed, room, startedAt, state }) }
+    this.open = { taker, writer: new JournalWriter({ sink, sim, history, room: options.id, startedAt, state }) }
   }
 
   step(tick: number): void {

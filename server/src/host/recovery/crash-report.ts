@@ -5,6 +5,7 @@ import type { ServerRoom } from '../../features/server-room.ts'
 import { type SentView, sentViewsOf } from '../../interest/sent-views.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
 import { packNotes, unpackNotes } from '../../room/backup/state-change-codec.ts'
+import type { TickDraws } from '../../room/match/room-random.ts'
 import { readSeatRow } from '../../room/match/seat-presence.ts'
 import type { Keyframe } from '../../room/match/standby-stream.ts'
 import type { AppliedMessage } from '../../room/messages/message-inbox.ts'
@@ -52,6 +53,8 @@ export interface FailedTick {
   readonly inputs: readonly (readonly number[])[]
   /** Set if late inputs have run in the tick. If a late tick has thrown, `inputs` and the rows are its own. */
   readonly late?: LateFailure | undefined
+  /** The secret random numbers up to the throw. Files of 0.9.0 and earlier have their generator's state instead. */
+  readonly draws?: TickDraws | undefined
   /** Only with interest management. */
   readonly views?: readonly SentView[] | undefined
 }
@@ -86,7 +89,7 @@ function reportOf(room: string, cause: string, keyframe: Keyframe, identities: C
 }
 
 function failedTickOf(
-  { match: { game, sim, tick }, seats, parts, backup, triedDeliveries }: ServerRoom,
+  { match: { game, sim, tick, random }, seats, parts, backup, triedDeliveries }: ServerRoom,
   identities: CrashIdentities,
 ): FailedTick {
   const players = seats.players
@@ -104,6 +107,7 @@ function failedTickOf(
     ...(parts.answers && { answers: [...parts.answers.ofTick] }),
     deliveries: triedDeliveries.of(tick),
     inputs: hasInputs ? INPUT_ARRAYS.map((name) => (name ? [...sim.inputs[name]] : [])) : [],
+    draws: random.drawsOf(tick),
     ...(late && { late }),
     ...(hasInputs && parts.interest && { views: sentViewsOf(parts.interest, seats.players, sim.inputs.stamps) }),
   }

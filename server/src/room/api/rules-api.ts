@@ -504,8 +504,17 @@ export interface Room<S extends Shape = Shape> {
    * progress.
    */
   rate(places: readonly number[]): boolean
-  /** Returns a random number, at least 0 and below 1, from the room's secret seed. A throw does not undo a draw. */
+  /** Returns a random number, at least 0 and below 1, that no client can predict. A throw does not undo a draw. */
   random(): number
+  /** Returns a whole number from `min` to `max`, both included and each equally likely. `randomInt(1, 6)` rolls a die. */
+  randomInt(min: number, max: number): number
+  /** Returns a random item of an array, and leaves it there. Throws if the array is empty. */
+  pick<Item>(items: readonly Item[]): Item
+  /**
+   * Shuffles an array in place, and returns it. Each order is equally likely. Write `room.shuffle(room.state.deck)`, or
+   * `room.shuffle([...CARDS])` for a constant that all rooms share.
+   */
+  shuffle<Item>(items: Item[]): Item[]
   /** Sends a warning to a player. The client receives it in `room.onNotice`, and should display it. */
   warn(player: Player<S>, message: string): void
   /**

@@ -38,7 +38,8 @@ export interface StandbyHead {
   readonly tickRate: number
   readonly worldInts: number
   readonly historyTicks: number
-  readonly secretSeed: number
+  /** Replays the ticks of journals with inputs. It is 0 in a saved world, and today's other heads lack it. */
+  readonly secretSeed?: number
   readonly publicSeed: number
   /** Plain data from the client that created the room in the lobby. */
   readonly created: PlainObject
@@ -132,7 +133,7 @@ const readHead = readerOf(
     tickRate: COUNT,
     worldInts: COUNT,
     historyTicks: COUNT,
-    secretSeed: WORD,
+    secretSeed: optional(WORD),
     publicSeed: WORD,
     created: is(isPlainObject),
     // The game's own version needs no description, so an unreadable description only counts as missing.

@@ -257,7 +257,7 @@ export function* upgradeReplica(
   const level = packedLevel?.bytes
   conversion.hasChanged ||= !isCurrent && level?.some((byte, at) => byte !== oldLevel?.[at]) === true
   yield 0
-  const match = new Replica(game, { historyTicks: 1, secretSeed: old.head.secretSeed })
+  const match = new Replica(game, { historyTicks: 1 })
   const check = (attributes: Readonly<Record<string, unknown>>, owner: 'room' | 'player') =>
     void checkedAttributes(owner, attributes)
   yield 0

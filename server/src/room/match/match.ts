@@ -1,6 +1,6 @@
 /** The state of one match: the world and its latest snapshots, random numbers, attributes, and how the lobby shows it. */
 
-import { NetError, SeededRandom } from '@tickmesh/shared'
+import { NetError } from '@tickmesh/shared'
 import {
   type CompiledGame,
   DespawnLog,
@@ -15,7 +15,9 @@ import {
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
 import { ReleaseLog } from './release-log.ts'
+import type { RoomKey } from './room-key.ts'
 import type { RoomOptions } from './room-options.ts'
+import { RoomRandom } from './room-random.ts'
 import { RoomTimerReads } from './room-timer-reads.ts'
 import { RoomWritePolicy } from './room-write-policy.ts'
 import { ShotOriginValidator } from './shot-origin-validator.ts'
@@ -60,11 +62,12 @@ export class Match {
   readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
   private readonly releases: ReleaseLog | undefined
-  readonly random: SeededRandom
+  readonly key: RoomKey
+  readonly random: RoomRandom
   readonly attributes: AttributeSet
   readonly window: RewindWindow = { oldestView: 0, oldestKept: 0 }
-  /** What all shards need to compute the same random numbers. Clients know only `publicSeed`. */
-  readonly seeds: { readonly secretSeed: number; readonly publicSeed: number }
+  /** What all shards and clients need to compute the same `ctx.random`. */
+  readonly seeds: { readonly publicSeed: number }
   /** Each change replaces the whole object. */
   listing: KeptListing | undefined
   /** Runs the steps of a tick: the simulation, or what records or checks it. */
@@ -81,15 +84,18 @@ export class Match {
 
   /** `staleTicks`: how long a client with interest management may have outdated entities. */
   constructor(game: CompiledGame, options: RoomOptions, staleTicks: number) {
-    const { development, secretSeed, publicSeed, syncTest, maxRewindMs, created } = options
+    const { development, key, publicSeed, syncTest, maxRewindMs, created } = options
     this.game = game
-    this.seeds = { secretSeed, publicSeed }
+    this.seeds = { publicSeed }
+    this.key = key
+    this.random = new RoomRandom(key)
     this.maxRewindTicks = Math.floor((maxRewindMs * game.tickRate) / 1000)
     this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
     this.history = new WorldHistory(this.keptTicks + staleTicks, game)
     const guard = development ? new DeterminismGuard() : undefined
     const events = new PackedEventLog(game)
-    this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secretSeed })
+    const secrets = this.random.steps
+    this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secrets })
     this.transaction = new Transaction(this.sim.world, () => this.inTick && !this.isOver)
     this.sim.world.policy = this.writes = new RoomWritePolicy(this.sim)
     this.sim.context.past = {
@@ -110,7 +116,6 @@ export class Match {
     this.origins = new ShotOriginValidator(this)
     if (game.predict !== 'all')
       this.sim.world.releases = this.releases = new ReleaseLog(this, watchedTicksOf(this) || this.keptTicks)
-    this.random = new SeededRandom(secretSeed)
     this.attributes = new AttributeSet(game.roomAttributes, 'room', this.transaction)
     this.listing = firstListing(created)
   }
@@ -142,6 +147,7 @@ export class Match {
     this.inTick = true
     this.sim.inputs.isRepeatable = true
     this.origins.forget()
+    this.random.beginTick()
     this.window.oldestView = Math.max(0, tick - this.maxRewindTicks)
     this.window.oldestKept = Math.max(0, tick - this.keptTicks)
   }

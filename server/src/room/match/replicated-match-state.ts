@@ -1,10 +1,8 @@
-/** The states of a `Match` that are not in its journal. */
-import type { RandomState } from '@tickmesh/shared'
+/** The state of a `Match` that is not in its journal. */
 import { is, isPlainObject, optional } from '@tickmesh/shared/internal'
 import type { KeptListing } from '../api/room-listing.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../state/replicated-state-api.ts'
 import { table } from '../state/replicated-table.ts'
-import { WORD } from '../state/state-change-validators.ts'
 import type { Match } from './match.ts'
 
 /** How the lobby shows the room. */
@@ -41,35 +39,5 @@ export class LobbyListingState implements StateOwner {
 
   adopt({ stateTables }: ResumeContext): void {
     for (const { listing } of stateTables.rowsOf(LISTING)) this.#match.listing = listing
-  }
-}
-
-/** The generator behind `room.random`. A woken room has a new one: after a crash, its ticks must not repeat the numbers. */
-export const RANDOM = table<Record<'a' | 'b' | 'c' | 'd', number>>({
-  kind: 'random',
-  lasts: 'session',
-  mayWait: true,
-  fields: { a: WORD, b: WORD, c: WORD, d: WORD },
-  max: 1,
-})
-
-export class RandomGeneratorState implements StateOwner {
-  readonly state = RANDOM
-  readonly #random: Match['random']
-  #noted: RandomState | undefined
-
-  constructor({ random }: Match) {
-    this.#random = random
-  }
-
-  note(notes: StateNote[], which: 'all' | 'changes'): void {
-    if (which === 'changes' && this.#noted !== undefined && this.#random.isAt(this.#noted)) return
-    const now = this.#random.state()
-    notes.push(['random', ...now])
-    if (which === 'changes') this.#noted = now
-  }
-
-  adopt({ stateTables }: ResumeContext): void {
-    for (const { a, b, c, d } of stateTables.rowsOf(RANDOM)) this.#random.restore([a, b, c, d])
   }
 }

@@ -5,14 +5,15 @@ import type { ThrownCall } from '../../log/thrown-call.ts'
 import type { SnapshotExtras } from '../../tick/snapshot-extras.ts'
 import type { TickTimer } from '../../tick/tick-timer.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
+import type { RoomKey } from './room-key.ts'
 import type { StandbyStream } from './standby-stream.ts'
 
 export interface RoomOptions {
   readonly id: string
   /** Seed of the random numbers that clients can predict. The server sends it to them. */
   readonly publicSeed: number
-  /** Seed of the random numbers that clients must not be able to predict. It never leaves the servers. */
-  readonly secretSeed: number
+  /** The source of all that clients must not be able to predict. A match that resumes gets a new one. */
+  readonly key: RoomKey
   readonly development: boolean
   /** Computes each tick twice and compares the results, to find game code that is not deterministic. */
   readonly syncTest: boolean

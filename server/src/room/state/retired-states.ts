@@ -1,7 +1,7 @@
 /** Tables that stored matches of earlier releases still have. Copies read them, and no room adopts them. */
 import { flag, optional } from '@tickmesh/shared/internal'
 import { table } from './replicated-table.ts'
-import { COUNT, NAME, STRING, TIME } from './state-change-validators.ts'
+import { COUNT, NAME, STRING, TIME, WORD } from './state-change-validators.ts'
 
 export interface JoinRow {
   readonly id: string
@@ -23,6 +23,14 @@ export const JOIN_STAKES = table<JoinRow>({
   fields: { id: NAME, joiner: STRING, untilMs: TIME },
   max: 4_096,
   forgetsOldest: true,
+})
+
+/** The generator behind `room.random` up to 0.9.0. It only repeats the failed tick of a crash file. */
+export const RANDOM = table<Record<'a' | 'b' | 'c' | 'd', number>>({
+  kind: 'random',
+  lasts: 'session',
+  fields: { a: WORD, b: WORD, c: WORD, d: WORD },
+  max: 1,
 })
 
 export const CHARACTER_COPIES = table<{

@@ -10,7 +10,7 @@ import { gatherJournals } from '../../../src/journal/shard-folders.ts'
 import { StoredJournalFiles } from '../../../src/journal/stored-journal-files.ts'
 import { packHead } from '../../../src/room/backup/keyframe-header.ts'
 
-const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, secretSeed: 3, publicSeed: 4 }
+const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, publicSeed: 4 }
 const about = packHead({ game: 'dens', created: {}, ...SIZES })
 const at = (k: number, tick: number, view = 1, generation = 1) => ({ epoch: { generation, view, k }, tick })
 const BOTH = ['den.journal', 'den.level']

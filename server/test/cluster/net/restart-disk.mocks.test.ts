@@ -27,7 +27,7 @@ vi.mock('node:fs/promises', async (real) =>
 )
 
 const EPOCH = { generation: 7, view: 3, k: 2 }
-const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, secretSeed: 3, publicSeed: 4 }
+const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, publicSeed: 4 }
 const about = packHead({ game: 'dens', created: {}, ...SIZES })
 const session = Uint8Array.of(0)
 // A reader of the file looks only at the first bytes of a record, which have its tick.

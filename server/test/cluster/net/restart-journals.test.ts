@@ -53,7 +53,6 @@ const HEAD: StandbyHead = {
   tickRate: 60,
   worldInts: 9,
   historyTicks: 5,
-  secretSeed: 3,
   publicSeed: 4,
   created: { map: 'cave' },
 }

@@ -11,7 +11,7 @@ import { packNotes } from '../../../src/room/backup/state-change-codec.ts'
 import { EFFECTS } from '../../../src/room/effects/replicated-side-effects.ts'
 import { CLOSING } from '../../../src/room/lifecycle/closing-state.ts'
 
-const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, secretSeed: 3, publicSeed: 4 }
+const SIZES = { schema: 1, tickRate: 60, worldInts: 9, historyTicks: 5, publicSeed: 4 }
 const about = packHead({ game: 'dens', created: {}, ...SIZES })
 const EPOCH = { generation: 1, view: 1, k: 1 }
 const RUNNING = { tick: 20, about, journal: Uint8Array.of(20, 0, 0, 0, 0, 0), session: packNotes([]) }

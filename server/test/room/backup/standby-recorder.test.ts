@@ -24,7 +24,7 @@ describe('records', () => {
     const keyframe = core.backup.keyframe()
     const head = unpackHead(keyframe.about)
     expect(head).toMatchObject({ game: 'walkers', tickRate: 60, worldInts: core.match.game.worldInts, created: {} })
-    const replica = new Replica(core.match.game, head ?? { historyTicks: 1, secretSeed: 0 })
+    const replica = new Replica(core.match.game, head ?? { historyTicks: 1 })
     replica.load(keyframe.journal)
     const from = standbyStream.records.length
     const second = server.join()
@@ -101,16 +101,14 @@ describe('records', () => {
     const from = standbyStream.records.length
     client.say('say', { text: 'x', n: 1 })
     room().call(() => room().broadcast('said', { text: 'a', seat: 0 }))
-    room().random()
     room().call(() => {
       room().list({ state: 'closed' })
       room().schedule('end', 60_000, { n: 1 })
     })
     server.run(40)
-    expect(kinds(standbyStream.notes(from)).sort()).toEqual(['heard', 'listing', 'random', 'said', 'secrets', 'timer'])
-    expect(of(standbyStream.notes(from), 'random')[0]).toEqual(['random', ...core.match.random.state()])
+    expect(kinds(standbyStream.notes(from)).sort()).toEqual(['heard', 'listing', 'said', 'secrets', 'timer'])
     const all = unpackNotes(core.backup.keyframe().session) ?? []
-    expect(kinds(all)).toEqual(['listing', 'random', 'timer', 'who', 'secrets', 'heard', 'said'])
+    expect(kinds(all)).toEqual(['listing', 'timer', 'who', 'secrets', 'heard', 'said'])
     expect(of(all, 'said')).toEqual(of(standbyStream.notes(from), 'said'))
     const quiet = standbyStream.records.length
     server.run(1000)

@@ -16,7 +16,6 @@ export interface TickOutcome {
 
 interface MatchHead {
   readonly historyTicks: number
-  readonly secretSeed: number
   readonly publicSeed: number
 }
 

@@ -9,13 +9,18 @@ import {
   copyBlocks,
   fromRaw,
   HEADER_COUNTS,
+  hash32,
   SEAT_LEVELS,
   SEAT_PRESENT,
+  SecretDraws,
+  type SecretSource,
   Simulation,
 } from '@tickmesh/shared/internal'
 
 const PRESS_CHANCE = 0.2
 const HOLD_TICKS = 8
+/** Each repeat of a tick must draw the same. */
+const FIXED_SECRETS: SecretSource = { bitsAt: (tick, entity, index) => hash32(0, tick, entity, index) | 0 }
 
 /** A field in which two moments differ. */
 export interface Difference {
@@ -48,7 +53,9 @@ export class WorldCheckpoint {
    */
   resume(code: CompiledGame, side: 'server' | 'client', hasOpaque = side === 'server'): Simulation {
     const game = withFunctionsOf(code, this.#game)
-    const sim = new Simulation(game, { side, development: false, snapshots: { find: () => undefined }, eventTicks: 1 })
+    const secrets = side === 'server' ? new SecretDraws(FIXED_SECRETS) : undefined
+    const snapshots = { find: () => undefined }
+    const sim = new Simulation(game, { side, development: false, snapshots, eventTicks: 1, secrets })
     if (this.#blocks && sim.world.blocks) copyBlocks(sim.world.blocks, this.#blocks)
     sim.world.load(this.#ints)
     sim.world.level = this.level

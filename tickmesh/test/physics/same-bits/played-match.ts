@@ -50,7 +50,7 @@ class PlayedMatch implements Watcher {
       load: 0,
       openRoom: (id, about) => {
         const room = taped(runner.openRoom(id, noted(about)))
-        const head = { historyTicks: room.match.history.capacity, secretSeed: room.match.seeds.secretSeed }
+        const head = { historyTicks: room.match.history.capacity }
         this.tape = { head, keyframe: inputs.keyframe([]).slice(), records: [] }
         return room
       },

@@ -4,7 +4,7 @@ import { makePlayground } from './playground.ts'
 
 /** The first keyframe of a match, and the record of each tick after it, whichever shard computed that. */
 export interface Tape {
-  readonly head: { readonly historyTicks: number; readonly secretSeed: number }
+  readonly head: { readonly historyTicks: number }
   readonly keyframe: Uint8Array
   readonly records: readonly Uint8Array[]
 }
