@@ -7,6 +7,7 @@ import { Lab } from 'tickmesh/testing/advanced'
 import { ACCOUNTS, Clients, randomInputs } from './clients.ts'
 import { type Arrival, append, type Job, type Match, type Played, type Trace } from './match.ts'
 import { RenderRecorder } from './render-recorder.ts'
+import { useSameSecrets } from './same-secrets.ts'
 import { rowsOf, ServerRecorder } from './server-recorder.ts'
 import { PREPARE_MS, ROOM, Servers } from './servers.ts'
 import { Switchboard } from './switchboard.ts'
@@ -35,6 +36,7 @@ const hasScreen = (client: string) => client.startsWith('ann')
 
 export async function playMatch({ game, rules, bots }: Program, { match, mode, recording }: Job): Promise<Played> {
   await physicsReady()
+  useSameSecrets(match.seed)
   const endMs = match.seconds * 1000
   const { calmMs } = match
   const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], calmUntilTick: 0 }
