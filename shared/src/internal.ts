@@ -521,7 +521,7 @@ export {
 } from './world/event-log.ts'
 export { EMITTER, emitterOf, emitterOffset, readEvent } from './world/event-values.ts'
 export { advanceByMotion, extrapolateEntity, moveEntity } from './world/extrapolation.ts'
-export { HistoryLifetimes } from './world/history-lifetimes.ts'
+export { HistoryLifetimes, type LifeWitnesses } from './world/history-lifetimes.ts'
 export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'
 export {
   FRACTION_ONE,
@@ -537,5 +537,13 @@ export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlis
 export { packedLevelOf, useLevel } from './world/load-level.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
 export { isAfterPress, isKeyOfTick, seatOfKey } from './world/spawn-key.ts'
+export { TickLog } from './world/tick-log.ts'
 export { guardUndeclaredProperties } from './world/undeclared-properties.ts'
-export { FIRST_KEYED_ID, invalidateSpatialIndex, type Table, type View, World } from './world/world.ts'
+export {
+  FIRST_KEYED_ID,
+  invalidateSpatialIndex,
+  type Table,
+  type View,
+  World,
+  type WorldWitness,
+} from './world/world.ts'

@@ -73,9 +73,9 @@ describe('the event of a step', { tags: ['long'] }, () => {
         fields: { ...at, isCloaked: bool(), target: entityRef(), reveals: bool(), dies: bool() },
         step(hero, _input, ctx) {
           if (hero.target === 0) return
+          if (hero.reveals) hero.isCloaked = false
           ctx.emit('shot', { target: hero.target })
           hero.target = 0
-          if (hero.reveals) hero.isCloaked = false
           if (hero.dies) ctx.despawn(hero)
         },
       },
@@ -113,7 +113,7 @@ describe('the event of a step', { tags: ['long'] }, () => {
   it.each([
     ['a visible entity', {}, {}],
     ['a visible entity that it despawns', { dies: true }, {}],
-    ['an entity that it reveals', { isCloaked: true, reveals: true }, {}],
+    ['an entity that it has revealed', { isCloaked: true, reveals: true }, {}],
     ['a hidden entity, if `hears` says so', { isCloaked: true }, { hears: () => true }],
   ])('reaches a player from %s', async (_name, shooter, more) => {
     expect(await play(shooter, more)).toEqual({ heard: ['whistle', 'shot', 'shot', 'shot'], warnings: [] })

@@ -25,6 +25,8 @@ const {
   UNFINISHED_JOINS: _joins,
   // Only a room without characters has these: see test/seats/saved-seats.test.ts.
   SAVED_SEATS: _seats,
+  // Only a room with interest management has these: see test/netcode/missed-events.prove.test.ts.
+  AUDIENCES: _audiences,
   // No room has these any more.
   JOIN_EFFECTS: _joinEffects,
   JOIN_STAKES: _joinStakes,

@@ -3,7 +3,6 @@
  * sees, and how much of its byte budget is left.
  */
 import type { CompiledInterest } from './compiled-interest.ts'
-import { EventBits } from './event-bits.ts'
 import { VisibleSetHistory } from './visible-set-history.ts'
 
 /** Unused byte budget is saved for later messages, but at most as much as a client gets in this many ms. */
@@ -26,10 +25,6 @@ export class ClientInterest {
   /** The seats whose `since` is not -1. Only the first `shownCount` entries are valid. */
   readonly shownSeats: Uint16Array
   shownCount = 0
-  /** One bit for each recent event: 1 if the client gets the event. */
-  readonly events: EventBits
-  /** The newest tick whose events are already marked in `events`. */
-  heardTo = -1
   /**
    * How many bits the server may send to this client now. Negative if it has already sent more than the budget allows.
    */
@@ -41,21 +36,20 @@ export class ClientInterest {
   private paidAtMs = Number.NaN
 
   /** `watchedTicks`: for how long others may ask what this client was sent. */
-  constructor(setup: CompiledInterest, seat: number, forRules: object, eventTicks: number, watchedTicks = 0) {
+  constructor(setup: CompiledInterest, seat: number, forRules: object, watchedTicks = 0) {
     this.sent = new VisibleSetHistory(watchedTicks)
     this.bitsPerMs = setup.budgetBitsPerMs
     this.seat = seat
     this.forRules = forRules
     this.since = new Int32Array(setup.game.seatRows).fill(-1)
     this.shownSeats = new Uint16Array(setup.game.seatRows)
-    this.events = new EventBits(eventTicks)
     this.since[seat] = 0
   }
 
   /** Reads one value of each piece of memory that the next message needs. Returns their sum, which means nothing. */
   touch(): number {
     const { since } = this
-    let sum = this.sent.touch() + (this.shownSeats[0] ?? 0) + Number(this.events.has(0, 0))
+    let sum = this.sent.touch() + (this.shownSeats[0] ?? 0)
     for (let seat = 0; seat < since.length; seat += SEATS_PER_CACHE_LINE) sum += since[seat] ?? 0
     return sum
   }

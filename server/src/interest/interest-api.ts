@@ -49,8 +49,7 @@ type ExtentSize<Name extends string> =
  * which is a tick in which the hidden entity causes a command or a despawn, and no entity that is more than half the
  * radius from the player.
  *
- * A client learns when an entity that it sees was spawned or despawned, even if that was up to four snapshot intervals
- * out of sight. It also learns where, unless `visible` can hide the type.
+ * A client learns of an event, a spawn or a despawn only if its viewer saw the entity at that moment.
  */
 export interface InterestOf<S extends Shape, Room, Player> {
   /**
@@ -154,8 +153,11 @@ export interface InterestOf<S extends Shape, Room, Player> {
    *
    *     hears: (_room, _viewer, event, _fields, isSeen) => isSeen || event === 'thunder'
    *
-   * When an entity comes into view, the player also gets its events since the previous snapshot, unless it has
-   * teleported since.
+   * The server decides within `emit`, by the world as it is then. So a step that emits and then hides its entity is heard
+   * by its witnesses, and one that hides it first is not. `visible` and `center` run at that moment, too.
+   *
+   * In an `entityRef` field, a viewer gets `NO_ENTITY` for an entity that it does not see, unless it gets that id in a field
+   * of the emitter anyway. A despawned entity counts for a second as it was at its despawn.
    */
   hears?(
     room: Room,

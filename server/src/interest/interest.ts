@@ -12,29 +12,27 @@ import {
   type SeatViews,
   type SnapshotLayout,
   type SnapshotSource,
-  type World,
 } from '@tickmesh/shared/internal'
+import { AudienceFinder } from './audience-finder.ts'
 import { ClientInterest } from './client-interest.ts'
 import { ClientSnapshotRewind } from './client-snapshot-rewind.ts'
 import { type CompiledInterest, compileInterest } from './compiled-interest.ts'
 import { DeadReckoningCache } from './dead-reckoning-cache.ts'
 import { EntityViewers } from './entity-viewers.ts'
+import { EventAudiences } from './event-audiences.ts'
 import { EventFilter } from './event-filter.ts'
 import { FilteredWorld } from './filtered-world.ts'
 import type { InterestErrors } from './guard-interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
+import { LifetimeWitnesses, type WitnessSources } from './lifetime-witnesses.ts'
 import { RewindCache } from './rewind-cache.ts'
 import { SnapshotBodyCache } from './snapshot-body-cache.ts'
 import { UpdatePrioritizer } from './update-prioritizer.ts'
 import { type EntityRows, VisibleSetFinder } from './visible-set-finder.ts'
 import { WAITING } from './visible-set-history.ts'
 
-interface InterestSources {
-  readonly history: SnapshotSource & { readonly capacity: number }
+export interface InterestSources extends Omit<WitnessSources, 'warn'> {
   readonly events: EventLog
-  readonly world: World
-  /** Returns the `room` object that the game's server code gets. */
-  room(): object
   /** Called if the game's `center` function returns something that cannot be used. */
   readonly warn?: (problem: string) => void
   readonly errors?: InterestErrors
@@ -44,6 +42,9 @@ interface InterestSources {
 
 export class Interest implements SeatViews {
   readonly setup: CompiledInterest
+  readonly audiences: EventAudiences
+  readonly witnesses: LifetimeWitnesses
+  /** The events for the client of the last `fill`. */
   readonly events: EventFilter
   /** For each entity type: 1 if clients must not predict the movement of its entities between updates. */
   readonly plainTypes: Uint8Array
@@ -56,6 +57,7 @@ export class Interest implements SeatViews {
    */
   readonly bodies: SnapshotBodyCache
   readonly onlookers: EntityViewers
+  readonly scope: InterestSources['scope']
   private readonly filteredWorld: FilteredWorld
   private readonly history: InterestSources['history']
   private readonly deadReckoning: DeadReckoningCache
@@ -77,6 +79,7 @@ export class Interest implements SeatViews {
     const setup = compileInterest(layout, rule, world.blocks, sources.errors)
     const extrapolator = new Extrapolator(layout, world)
     this.setup = setup
+    this.scope = sources.scope
     this.extrapolator = extrapolator
     this.watchedTicks = watchedTicks
     this.plainTypes = Uint8Array.from(setup.tables, ({ plan, goesOn }) => (plan.moves && !goesOn ? 1 : 0))
@@ -84,7 +87,15 @@ export class Interest implements SeatViews {
     this.deadReckoning = new DeadReckoningCache(setup, history, capacity, extrapolator)
     this.finder = new VisibleSetFinder(setup, world, () => sources.room(), warn)
     this.prioritizer = new UpdatePrioritizer(setup, this.finder, this.deadReckoning, history)
-    this.events = new EventFilter(setup, events, history, this.finder, watchedTicks)
+    this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
+    const witnessed = { ...sources, warn }
+    // Shots and kill cams look back, from ticks that may be late or old themselves.
+    const keptTicks = Math.max(events.historyTicks, capacity) + watchedTicks
+    this.onlookers = new EntityViewers(setup, witnessed, this.viewers)
+    this.witnesses = new LifetimeWitnesses(this.onlookers, witnessed, keptTicks)
+    const audienceFinder = new AudienceFinder(setup, witnessed, this.onlookers, this.witnesses)
+    this.audiences = new EventAudiences(audienceFinder, events, this.onlookers.words, keptTicks)
+    this.events = new EventFilter(setup.game, events, this.audiences)
     const past = this.viewsIn(history)
     this.filteredWorld = new FilteredWorld(setup, this.prioritizer, history, this.deadReckoning, past)
     this.part = this.filteredWorld
@@ -92,8 +103,6 @@ export class Interest implements SeatViews {
     this.visible = this.filteredWorld.current
     this.rewindCache = new RewindCache(past, setup.game)
     this.bodies = new SnapshotBodyCache(setup.game.seatRows, this.finder, this.events)
-    this.viewers = Array.from({ length: setup.game.seatRows }, () => undefined)
-    this.onlookers = new EntityViewers(setup, { ...sources, warn }, this.viewers)
   }
 
   /**
@@ -103,7 +112,7 @@ export class Interest implements SeatViews {
   viewer(seat: number, forRules: object, fresh: boolean): ClientInterest {
     const known = this.viewers[seat]
     if (known !== undefined && !fresh) return known
-    const viewer = new ClientInterest(this.setup, seat, forRules, this.events.keptTicks, this.watchedTicks)
+    const viewer = new ClientInterest(this.setup, seat, forRules, this.watchedTicks)
     this.viewers[seat] = viewer
     this.rewindCache.forget(seat)
     return viewer
@@ -181,8 +190,8 @@ export class Interest implements SeatViews {
     const earlier = prioritizer.hasHorde && !exact ? filteredWorld.fillEarlier(viewer, earlierTick) : undefined
     if (earlier !== undefined) prioritizer.exact = true
     filteredWorld.fill(viewer, this.baselineTick, memory, now)
-    if (memory === undefined) filter.startAt(viewer, now, current, prioritizer.has)
-    else filter.show(viewer, baselineTick, now, current, prioritizer.has)
+    // A full snapshot has no events.
+    filter.show(viewer.seat, memory === undefined ? now : baselineTick, now)
     if (prioritizer.exact) this.bodies.skip()
     else this.bodies.describe(viewer, prioritizer.told, filteredWorld.players, this.baselineTick, now)
     return earlier
@@ -190,22 +199,10 @@ export class Interest implements SeatViews {
 
   /** Call this after a client's snapshot message was sent. `bytes` is its size. */
   sent(viewer: ClientInterest, bytes: number): void {
-    this.remember(viewer)
-    viewer.spent(bytes, this.prioritizer)
-  }
-
-  /** Finds what a player sees and hears, like a full snapshot that is lost on its way. It costs no byte budget. */
-  listen({ seat, forRules }: Pick<ClientInterest, 'seat' | 'forRules'>, nowMs: number): void {
-    const viewer = this.viewer(seat, forRules, this.viewers[seat]?.forRules !== forRules)
-    if (viewer.sent.newest >= this.now) return
-    this.fill(viewer, -1, nowMs, true)
-    this.remember(viewer)
-  }
-
-  private remember(viewer: ClientInterest): void {
     const { prioritizer, now, baselineTick } = this
     const { count, place } = this.finder
     const { sent } = viewer
+    viewer.spent(bytes, prioritizer)
     const start = sent.push(now, count)
     const { rows } = sent
     for (let i = 0; i < count; i++) rows[start + i] = place[i] ?? 0

@@ -2,12 +2,12 @@
  * Adds interest management to a room: the server sends each client only its part of the world, and judges a player's
  * shots by what that player was sent.
  */
-import type { CompiledGame, Simulation, SnapshotEncoder, SnapshotRing } from '@tickmesh/shared/internal'
+import type { CompiledGame, Simulation, SnapshotEncoder } from '@tickmesh/shared/internal'
+import type { MissCause } from './audience-finder.ts'
 import { DEFAULT_STALENESS_MS } from './compiled-interest.ts'
 import { CulledHitTargets } from './culled-hit-targets.ts'
 import { hiddenHitWarning } from './culled-hit-warning.ts'
-import type { MissCause } from './event-filter.ts'
-import { Interest } from './interest.ts'
+import { Interest, type InterestSources } from './interest.ts'
 import type { UntypedInterest } from './interest-api.ts'
 import { InterestErrorLog, type InterestErrorOptions } from './interest-error-log.ts'
 
@@ -23,11 +23,9 @@ export function staleTicksOf(game: CompiledGame, rule: UntypedInterest): number 
 export function makeInterest(
   codecs: { readonly encoder: SnapshotEncoder },
   rule: UntypedInterest,
-  history: SnapshotRing,
   sim: Simulation,
-  room: () => object,
   options: InterestErrorOptions & { readonly development: boolean },
-  watchedTicks = 0,
+  sources: Omit<InterestSources, 'events' | 'world'>,
 ): Interest {
   const { id, log, development } = options
   const { events, world } = sim
@@ -37,20 +35,15 @@ export function makeInterest(
       log({ level: 'warn', event: 'center-ignored', message: `rules.interest.center ${problem}`, room: id })
     hasWarned = true
   }
-  const interest = new Interest(codecs.encoder.layout, rule, {
-    history,
-    events,
-    world,
-    room,
-    warn,
-    errors: new InterestErrorLog(world, options),
-    watchedTicks,
-  })
+  const errors = new InterestErrorLog(world, options)
+  const interest = new Interest(codecs.encoder.layout, rule, { ...sources, events, world, warn, errors })
+  world.witness = interest.witnesses
+  sim.context.audiences = interest.audiences
   if (development && rule.hears === undefined)
-    interest.events.onMissed = missedEventWarning((message) =>
+    interest.audiences.finder.onMissed = missedEventWarning((message) =>
       log({ level: 'warn', event: 'hidden-event', message, room: id }),
     )
-  const targets = new CulledHitTargets(interest.setup, interest, history)
+  const targets = new CulledHitTargets(interest.setup, interest, sources.history)
   sim.context.views = rule.hitsHidden === false ? interest : targets
   if (rule.hitsHidden === undefined && rule.visible !== undefined)
     sim.context.observers.push(

@@ -69,7 +69,7 @@ export class SnapshotBodyCache {
     const record = baselineTick < 0 ? -1 : sent.find(baselineTick)
     const end = sent.end(record)
     const events = filter.total
-    const max = 3 + this.seatWords.length + 2 * (end - sent.start(record)) + count + events
+    const max = 3 + this.seatWords.length + 2 * (end - sent.start(record)) + count + events * (1 + filter.stride)
     if (this.count === MAX_BODIES || start + max > MAX_INTS) return
     if (!this.describeSeats(viewer, players, baselineTick, now)) return
     if (start + max > this.ints.length) {
@@ -90,7 +90,13 @@ export class SnapshotBodyCache {
       ints[at++] = lag === 0 ? 0 : (sent.origins[n] ?? 0)
     }
     for (let i = 0; i < count; i++) ints[at++] = (place[i] ?? 0) | ((told[i] ?? 0) << 16)
-    for (let n = 0; n < events; n++) ints[at++] = filter.startOf(n)
+    for (let tick = baselineTick + 1; events > 0 && tick <= now; tick++) {
+      for (let n = 0; n < filter.count(tick); n++) {
+        const start = filter.at(tick, n)
+        ints[at++] = tick
+        for (let i = 0; i < filter.stride; i++) ints[at++] = filter.ints[start + i] ?? 0
+      }
+    }
     let hash = 0
     for (let n = start; n < at; n++) hash = Math.imul(hash ^ (ints[n] ?? 0), 0x01000193)
     this.hash = hash

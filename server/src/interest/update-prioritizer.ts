@@ -6,7 +6,7 @@
  * client expects takes no space. The others follow in order of importance, until the client's byte budget is used up.
  */
 import { bytesBetween, type CollectionBlockStore, SEAT_PRESENT, type SnapshotSource } from '@tickmesh/shared/internal'
-import { addBit, hasBit, removeBit } from './bit-set.ts'
+import { addBit, hasBit } from './bit-set.ts'
 import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import { CLEAN, type DeadReckoningCache, DIFFERS, MOVED } from './dead-reckoning-cache.ts'
@@ -50,8 +50,6 @@ export class UpdatePrioritizer {
   readonly clean: Uint8Array
   /** For each entity that is left out: how many ticks ago it was last updated, or how long it has waited to be sent. */
   readonly ages: Uint16Array
-  /** The set of entities of the current snapshot that the client has after this message. */
-  readonly has: Int32Array
   /**
    * True if this client may have moved some entities differently than other clients, or if the codec follows
    * trends. The message is then computed from exactly what this client shows.
@@ -106,7 +104,6 @@ export class UpdatePrioritizer {
     this.told = new Uint8Array(total)
     this.clean = new Uint8Array(total)
     this.ages = new Uint16Array(total)
-    this.has = new Int32Array((total + 31) >> 5)
     this.underWay = new Int32Array((total + 31) >> 5)
     this.waited = new Uint16Array(total)
     this.optional = new Int32Array(total)
@@ -138,7 +135,6 @@ export class UpdatePrioritizer {
       if (table !== undefined) i = this.judge(viewer, table, i, memory ?? current)
     }
     this.told.fill(1, 0, this.count)
-    this.has.set(this.finder.seen)
     this.isPartial = false
     // Usually the budget is enough for all entities, so their order does not matter.
     if (all || this.rowBits + this.optionalBits < viewer.allowedBits) this.rowBits += this.optionalBits
@@ -294,10 +290,6 @@ export class UpdatePrioritizer {
       told[i] = 1
     }
     this.isPartial = queue.size > 0
-    for (let n = 0; n < optionalCount; n++) {
-      const i = optional[n] ?? 0
-      if (told[i] === 0 && (this.base[i] ?? -1) < 0) removeBit(this.has, this.place[i] ?? 0)
-    }
   }
 
   /** With datagrams, the client may have entities that its baseline lacks. Leaving those out would remove them again. */

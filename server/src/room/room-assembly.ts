@@ -1,6 +1,7 @@
 /** Builds the parts of a room in three groups, and gives each part the others that it uses. */
 
 import type { CompiledGame } from '@tickmesh/shared/internal'
+import type { UntypedInterest } from '../interest/interest-api.ts'
 import { makeInterest, staleTicksOf } from '../interest/make-interest.ts'
 import { monitorStepReads } from '../interest/reads/step-read-monitor.ts'
 import { plainTypeLine } from '../log/game-error-log-line.ts'
@@ -21,6 +22,7 @@ import { RoomClosePolicy } from './lifecycle/room-close-policy.ts'
 import { Commit } from './match/commit.ts'
 import { Match, watchedTicksOf } from './match/match.ts'
 import { PrivateState } from './match/private-state.ts'
+import { ReadOnlyRoom } from './match/read-only-room.ts'
 import { LobbyListingState } from './match/replicated-match-state.ts'
 import { RoomGuard } from './match/room-guard.ts'
 import { inputWaitMsOf, type RoomOptions } from './match/room-options.ts'
@@ -53,6 +55,7 @@ import { UnfinishedJoins } from './seats/unfinished-joins.ts'
 import { MissedEvents } from './snapshots/missed-events.ts'
 import { PlayerLifetimes } from './snapshots/player-lifetimes.ts'
 import { declaresSecrets } from './snapshots/public-state.ts'
+import { ReplicatedAudiences } from './snapshots/replicated-audiences.ts'
 import { type MotionMismatchListener, Replication } from './snapshots/replication.ts'
 import { ReplicatedStateRegistry } from './state/replicated-state-registry.ts'
 
@@ -139,12 +142,8 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   const onPlainType: MotionMismatchListener = (type, { id: player, connection }, wholeRoom) =>
     log(plainTypeLine(type, wholeRoom, connection.client.hasOtherPage, { room, player }))
 
-  const interest =
-    rules.interest &&
-    makeInterest(codecs, rules.interest, history, sim, () => hooks.room, options, watchedTicksOf(match))
+  const interest = rules.interest && assembleInterest(core, codecs, rules.interest, options)
   const readMonitor = monitorStepReads(sim, interest, () => hooks.room, options)
-  if (interest?.setup.rule.visible !== undefined)
-    match.lifetimes.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
   const lifetimes = new PlayerLifetimes(match.lifetimes, history, interest)
   const missed = core.states.add(new MissedEvents(match, players, interest, inputWaitMsOf(game, options)))
   const sources = { history, held: history.held, events: sim.events, world: sim.world, interest, lifetimes, missed }
@@ -186,6 +185,24 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
     held,
     output,
   }
+}
+
+function assembleInterest(core: CoreParts, codecs: GameCodecs, rule: UntypedInterest, options: RoomOptions) {
+  const { match, players, hooks, guard, events, states } = core
+  const { history, sim, lifetimes } = match
+  const interest = makeInterest(codecs, rule, sim, options, {
+    history,
+    players,
+    room: () => hooks.room,
+    openTick: () => match.openTick,
+    scope: new ReadOnlyRoom(match, guard),
+    watchedTicks: watchedTicksOf(match),
+  })
+  if (rule.visible !== undefined) lifetimes.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
+  lifetimes.witnesses = interest.witnesses
+  events.audiences = interest.audiences
+  states.add(new ReplicatedAudiences(match, interest.audiences))
+  return interest
 }
 
 /** Builds the parts that track players: seats, teams, sessions and reservations. */

@@ -274,9 +274,9 @@ export class RoomFacade {
   sendToViewers(entity: View, message: string, values?: Values): void {
     const bytes = this.#pack(message, values)
     const { match, seats, hooks, onlookers } = this.#awake
-    const { index } = typeOfLive(match.sim.world, entity, 'room.sendToViewers')
+    typeOfLive(match.sim.world, entity, 'room.sendToViewers')
     const seated = seats.players.filter((player) => player.seated)
-    const viewers = [...(onlookers?.among(seated, index, entity) ?? seated)]
+    const viewers = [...(onlookers?.among(seated, entity) ?? seated)]
     this.#sendToAll(viewers, bytes, () => hooks.tap?.('to', `viewers of entity ${entity.id}`, message, values))
   }
 

@@ -29,7 +29,7 @@ function battle(units: readonly Place[], foes: readonly Place[], rule: Partial<U
   world.settle()
   const grid = { radius: RADIUS, leaveRadius: LEAVE_RADIUS, ...(!rule.center && { around: ['unit'] }) }
   const setup = compileInterest(new SnapshotEncoder(game).layout, { grid, ...rule })
-  const viewer = new ClientInterest(setup, 1, {}, 0)
+  const viewer = new ClientInterest(setup, 1, {})
   const had = foes.flatMap((_, at) => (at % 2 === 0 ? [at] : []))
   const start = viewer.sent.push(1, had.length)
   viewer.sent.rows.set(had, start)

@@ -31,6 +31,7 @@ import {
   type View,
 } from '@tickmesh/shared/internal'
 import type { ClientInterest } from '../../src/interest/client-interest.ts'
+import type { Onlooker } from '../../src/interest/entity-viewers.ts'
 import { Interest } from '../../src/interest/interest.ts'
 import type { UntypedInterest } from '../../src/interest/interest-api.ts'
 
@@ -128,11 +129,14 @@ export class InterestLab {
   readonly random: SeededRandom
   readonly plainTypes: Uint8Array
   readonly encoder = new SnapshotEncoder(this.game)
+  private readonly players: Onlooker[] = []
   private readonly options: LabOptions
   private readonly paths: SeededRandom
   tick = 0
   /** Called with what the encoder gets for each frame. */
   onBody: (input: BodyInput) => void = () => {}
+  /** Called just before an entity emits. */
+  beforeBang: (emitter: View) => void = () => {}
 
   constructor(options: LabOptions) {
     const { game, encoder } = this
@@ -147,7 +151,18 @@ export class InterestLab {
       events,
       world,
       room: () => this,
+      players: this.players,
+      openTick: () => this.tick,
+      scope: {
+        enter() {},
+        leave() {},
+        fail(error) {
+          throw error
+        },
+      },
     })
+    world.witness = this.interest.witnesses
+    this.sim.context.audiences = this.interest.audiences
     this.plainTypes = this.interest.plainTypes
     for (let seat = 1; seat <= SEATS; seat++) {
       this.sit(seat, true)
@@ -165,6 +180,7 @@ export class InterestLab {
         fresh: true,
         viewer: undefined,
       })
+      this.players.push({ seat, forRules: this.clients.at(-1) as LabClient, seated: true, hasSat: true })
     }
     for (let n = 0; n < 60; n++) this.spawn(TYPES[this.random.int(0, 4)] ?? 'stone', 0)
     world.settle()
@@ -225,6 +241,7 @@ export class InterestLab {
         if (chance(0.002)) view.teleported()
         if (chance(0.002) && view.owner === 0) sim.world.despawn(view)
         else if (chance(0.01)) {
+          this.beforeBang(view)
           sim.context.actFor(view.owner, view.id)
           sim.context.emit('bang', { by: view.id, x: random.int(0, SIZE), y: random.int(0, SIZE) })
           sim.context.actFor(0, -1)
@@ -235,6 +252,7 @@ export class InterestLab {
     if (chance(0.05)) sim.context.emit('note', { n: this.tick % 1000 })
     sim.settle()
     this.history.put(this.tick, sim.world.ints)
+    this.interest.witnesses.endTick(this.tick)
   }
 
   private changeTeams(): void {

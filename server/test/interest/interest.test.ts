@@ -4,9 +4,11 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { rounds, searchSeed } from '../../../scripts/rigs/rounds.ts'
 import type { Interest } from '../../src/index.ts'
+import { hasBit } from '../../src/interest/bit-set.ts'
 import type { UntypedInterest } from '../../src/interest/interest-api.ts'
+import { VisibleSetFinder } from '../../src/interest/visible-set-finder.ts'
 import { TestServer } from '../raw-client.ts'
-import { InterestLab } from './interest-lab.ts'
+import { InterestLab, type LabClient } from './interest-lab.ts'
 
 const grid = { radius: 250, around: ['mover', 'walker', 'leaf', 'stone'] }
 
@@ -150,40 +152,46 @@ describe('interest', () => {
     expect(kept).toBeGreaterThan(100)
   })
 
-  it('sends a client only events that come from something it sees, or that have no emitter and no place', {
-    tags: ['long'],
-  }, () => {
-    const lab = new InterestLab({
-      rule: { grid: { ...grid, leaveRadius: 290 } },
-      seed: 6,
-      clients: 2,
-      loss: 0,
-      unrest: 0.9,
-    })
+  it('sends a client exactly the events whose emitter a snapshot of that moment would show', { tags: ['long'] }, () => {
+    const rule = {
+      grid: { ...grid, leaveRadius: 290 },
+      visible: (_room: object, _viewer: unknown, entity: object) => (entity as View).id % 5 !== 0,
+    }
+    const lab = new InterestLab({ rule, seed: 6, clients: 2, loss: 0, unrest: 0.9, hasTeams: true })
+    const { setup } = lab.interest
+    const { world, events } = lab.sim
+    const finder = new VisibleSetFinder(setup, world, () => lab, expect.fail)
+    /** For each event of the tick, in order: the seats that see its emitter. */
+    let seers: number[][] = []
+    lab.beforeBang = (emitter) => {
+      const idAt = (ints: Int32Array | undefined, at: number) => {
+        const { plan, first } = setup.tables[setup.typeOf[at] ?? 0] ?? expect.fail('no table')
+        return ints?.[plan.ids + at - first] ?? 0
+      }
+      const at = (setup.tables[world.byName[emitter.type]?.type.index ?? 0]?.first ?? 0) + emitter.row
+      finder.begin()
+      const sees = ({ viewer }: LabClient) => {
+        if (viewer === undefined) return false
+        const before = lab.history.find(viewer.sent.newest)
+        const map = Int32Array.from({ length: setup.total }, (_, old) => (idAt(before, old) === emitter.id ? at : -1))
+        finder.find(viewer, map)
+        return hasBit(finder.seen, at)
+      }
+      seers.push(lab.clients.filter(sees).map(({ seat }) => seat))
+    }
     const counts = { near: 0, far: 0 }
     for (let n = 0; n < 400; n++) {
+      seers = []
       lab.step()
       if (lab.tick % 3 !== 0) continue
-      lab.send((client, frame, _status, baselineTick) => {
+      lab.send((client, _frame, _status, baselineTick) => {
         if (baselineTick < 0) return
-        const heard = new Set(eventsOf(lab, client.events, lab.tick))
-        const { events } = lab.sim
-        const [own] = lab.ownPlaces(client.seat)
-        const ids = new Set(lab.idsIn(frame))
-        const there = new Set(lab.idsIn(lab.sim.world.ints))
-        for (let k = 0; k < events.count(lab.tick); k++) {
-          const at = events.at(lab.tick, k)
-          const by = events.ints[at + EVENT_FIELDS] ?? 0
-          const isBang = events.ints[at] === 0
-          if (isBang && !there.has(by)) continue
-          // An unowned score has no position, so the position of its event decides.
-          const [x, y] = [3, 4].map((place) => (events.ints[at + place] ?? 0) / 16) as [number, number]
-          const isNear = lab.ownPlaces(client.seat).some((place) => Math.hypot(place.x - x, place.y - y) <= grid.radius)
-          const emitter = lab.sim.world.find(by)
-          const known = !isBang || ids.has(by) || (emitter?.type === 'score' && emitter.owner === 0 && isNear)
-          expect(heard.has(eventsOf(lab, events, lab.tick)[k] ?? '')).toBe(known)
-          if (own !== undefined) counts[known ? 'near' : 'far']++
-        }
+        const all = eventsOf(lab, events, lab.tick)
+        // The last event may be a note, which has no place, and so goes to all.
+        const due = all.filter((_, k) => seers[k]?.includes(client.seat) ?? true)
+        expect(eventsOf(lab, client.events, lab.tick)).toEqual(due)
+        counts.near += due.length
+        counts.far += all.length - due.length
       })
     }
     expect(counts.near).toBeGreaterThan(20)

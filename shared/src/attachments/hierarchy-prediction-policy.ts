@@ -72,15 +72,8 @@ export class HierarchyPredictionPolicy {
     return refOf(this.schema.kinds[type.index] as HierarchyType, ints, row) !== undefined
   }
 
-  lineOf<Entity extends object>(entity: Entity): Entity[] {
-    const line: object[] = []
-    const world = (entity as View).world as World
-    for (let at = entity as View | undefined; at !== undefined && !line.includes(at);) {
-      line.unshift(at)
-      const { type } = world.byName[at.type] as Table
-      at = world.find(parentIdOf(this.schema.kinds[type.index] as HierarchyType, at.ints, at.row))
-    }
-    return line as Entity[]
+  parentIdAt(type: CompiledEntity, ints: Int32Array, row: number): number {
+    return parentIdOf(this.schema.kinds[type.index] as HierarchyType, ints, row)
   }
 
   seatOf(entity: View): number {

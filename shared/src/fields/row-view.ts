@@ -72,8 +72,11 @@ export interface WorldUndo {
   takingId(): void
 }
 
-/** `isInSteps` is true while a simulation of this process runs steps. Their writes are not logged one by one. */
-export const phase = { isInSteps: false }
+/**
+ * `isInSteps` is true while a simulation of this process runs steps. Their writes are not logged one by one. `isInInterest`
+ * is true while a server interrupts game code to ask `rules.interest` who sees something.
+ */
+export const phase = { isInSteps: false, isInInterest: false }
 
 export interface ViewHost extends WriteJudge {
   readonly ints: Int32Array

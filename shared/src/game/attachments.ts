@@ -63,8 +63,8 @@ export interface Attachments {
   /** Returns what puts the children of a display frame on their parents, after `near` has drawn the bodies. */
   screenFor(display: object, near: Drawing | undefined): Drawing
   hasParent(type: object, ints: Int32Array, row: number): boolean
-  /** The entity and its ancestors, from the root down. Unlike `linksOf`, this includes changes since the world settled. */
-  lineOf<Entity extends object>(entity: Entity): Entity[]
+  /** The id of a row's parent, or 0. Unlike `linksOf`, this includes changes since the world settled. */
+  parentIdAt(type: object, ints: Int32Array, row: number): number
   /** The seat whose inputs an entity gets: that of the child that steers it, or else its owner. */
   seatOf(entity: object): number
   /** True if the screen of `seat` draws the entity in the present. */

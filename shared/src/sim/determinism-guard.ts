@@ -20,7 +20,7 @@ interface Guarded {
   /** Read anew for each run, because a game that loads later may replace the functions of `Math`. */
   original: unknown
   readonly own: boolean
-  readonly refusal: () => never
+  readonly refusal: (...values: unknown[]) => unknown
 }
 
 /** `tickmesh` has no such functions. */
@@ -44,6 +44,8 @@ function refusal(ErrorClass: typeof NetError, object: string, name: string, isMo
 
 /** While `run` executes its callback, the forbidden functions throw an error. */
 export class FunctionGuard {
+  /** True while a step has called code that is no part of the simulation. */
+  isSuspended = false
   private readonly guarded: Guarded[] = []
   private world: { readonly clamping: boolean } | undefined
 
@@ -55,13 +57,15 @@ export class FunctionGuard {
       for (const name of names) {
         const original = host?.[name]
         if (host === undefined || typeof original !== 'function') continue
-        const refuse = () => {
+        const refuse = (...values: unknown[]): unknown => {
+          if (this.isSuspended) return Reflect.apply(guarded.original as () => unknown, host, values)
           throw refusal(ErrorClass, object, name, this.world?.clamping === true)
         }
         // By this, `warnOnce` knows that a guarded step is running, even in another copy of Tickmesh.
         refuse.isGuard = true
         const own = Object.getOwnPropertyDescriptor(host, name) !== undefined
-        this.guarded.push({ host, name, original, own, refusal: refuse })
+        const guarded: Guarded = { host, name, original, own, refusal: refuse }
+        this.guarded.push(guarded)
       }
     }
   }

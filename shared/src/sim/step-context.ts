@@ -70,13 +70,15 @@ export class SimulationContext {
   /** @internal */
   late: LateWorld | undefined
   readonly commands: QueuedCommand[] = []
-  // The server sets up the next three, so that they add little to the client's size.
+  // The server sets up the next four, so that they add little to the client's size.
   /** @internal The id of the entity whose `step` or `motion` runs, `GAME_STEP`, or 0. It stays if that function throws. */
   declare stepping: number
   /** @internal While an `onContact` runs: the id of what its entity touches, which is 0 for scenery. */
   declare touching: number | undefined
   /** @internal Set while a server leaves out steps and contacts that have thrown. */
   declare skips: ((entity: number, owner: number, touching?: number) => boolean) | undefined
+  /** @internal With interest management: is told of event `n` of a tick, and of the seat for which the step runs. */
+  declare audiences: { emitted(tick: number, n: number, actor: number): void } | undefined
   /** @internal Gets what a step, a motion or an `onContact` has thrown. If it returns, the tick goes on with the next one. */
   onThrow = (error: unknown): void => {
     throw error
@@ -256,12 +258,13 @@ export class SimulationContext {
     for (let i = 0; i < event.fields.length; i++) events.ints[at + EVENT_FIELDS + i] = this.#raws[i] ?? 0
     const emitter = emitterOffset(event)
     if (emitter >= 0) events.ints[at + emitter] = Math.max(0, this.entityId)
+    this.audiences?.emitted(this.#eventTick, count, this.seat)
   }
 
-  /** @internal Returns an event's values as clients will get them. Throws like `emit` for one that does not fit. */
-  checkedEvent(name: string, values: Values): Values {
-    const { fields } = this.#convertEvent(name, values)
-    return Object.fromEntries(fields.map(({ name, field }, i) => [name, fromRaw(field, this.#raws[i] ?? 0)]))
+  /** @internal Returns an event as an `EventLog` would have it. Throws like `emit` for one that does not fit. */
+  checkedEvent(name: string, values: Values): Int32Array {
+    const { index, fields } = this.#convertEvent(name, values)
+    return Int32Array.of(index, 0, ...this.#raws.subarray(0, fields.length))
   }
 
   /** Fills `#raws`, so that a wrong value throws before the event is in the log. */

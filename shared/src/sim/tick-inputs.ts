@@ -38,8 +38,8 @@ export class TickInputs {
    * seat was judged otherwise.
    */
   readonly isDirectBot: Uint8Array
-  /** Only on a server. */
-  lifetimes: Lifetimes | undefined
+  /** Only on a server: what each seat knows of spawns and despawns. */
+  lifetimes: readonly Lifetimes[] | undefined
   /** Where screens drew their own players. On a server, `onOrigin` adds what it believes of each entity that shoots. */
   origins: ShotOrigin | undefined
   /** @internal By seat: its origin, if the screen has blended rivals or was between two extrapolated ticks. Journals lack it. */
@@ -81,7 +81,7 @@ export class TickInputs {
   }
 
   lifetimesOf(seat: number): Lifetimes | undefined {
-    return seat === 0 || this.isDirectBot[seat] === 1 ? undefined : this.lifetimes
+    return seat === 0 || this.isDirectBot[seat] === 1 ? undefined : this.lifetimes?.[seat]
   }
 
   hasPress(seat: number): boolean {

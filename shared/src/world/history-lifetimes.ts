@@ -15,13 +15,20 @@ import { findRow, teleportsOf } from './entity-rows.ts'
 import { isDrawnByAll, type LifeEvent, type Lifetimes, lifetimeWindow, movedRaw, unlistedEvent } from './lifetimes.ts'
 import type { SnapshotRing } from './snapshot-ring.ts'
 
+/** With interest management, a client learns only of the spawns and despawns that its seat has seen. */
+export interface LifeWitnesses {
+  saw(seat: number, id: number, isSpawn: boolean, tick: number): boolean
+}
+
 export class HistoryLifetimes implements Lifetimes {
+  witnesses: LifeWitnesses | undefined
   readonly game: CompiledGame
   /** 1 for each type that `interest.visible` can hide. Its events have no values, which could show a hiding place. */
   readonly secretTypes: Uint8Array
   readonly #history: Pick<SnapshotRing, 'find'>
   readonly #despawns: readonly DespawnLog[]
   readonly #event: LifeEvent
+  #seat = 0
 
   constructor(
     game: CompiledGame,
@@ -39,7 +46,15 @@ export class HistoryLifetimes implements Lifetimes {
 
   /** Returns the same lifetimes for a longer history of the same match. */
   over(history: Pick<SnapshotRing, 'find'>): HistoryLifetimes {
-    return new HistoryLifetimes(this.game, history, this.#despawns, this.secretTypes)
+    const lifetimes = new HistoryLifetimes(this.game, history, this.#despawns, this.secretTypes)
+    lifetimes.witnesses = this.witnesses
+    return lifetimes
+  }
+
+  /** Lets `find` answer for this seat, until the next call. */
+  of(seat: number): this {
+    this.#seat = seat
+    return this
   }
 
   find(type: CompiledEntity, id: number, isSpawn: boolean, tick: number): LifeEvent {
@@ -51,6 +66,7 @@ export class HistoryLifetimes implements Lifetimes {
     let at = tick
     while (at > tick - window && this.#rowAt(type, id, at - 1) >= 0 === isSpawn) at--
     if (at === tick - window || this.#history.find(at - 1) === undefined) return unlistedEvent(isSpawn)
+    if (this.witnesses?.saw(this.#seat, id, isSpawn, at) === false) return unlistedEvent(isSpawn)
     for (let i = 0; i < type.fields.length; i++) event.values[i] = undefined
     event.age = tick - at
     if (this.secretTypes[type.index] === 1) return event

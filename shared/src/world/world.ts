@@ -75,6 +75,13 @@ export interface WorldOptions {
   readonly blocks?: CollectionBlockStore | undefined
 }
 
+/** Lets interest management note who sees an entity begin and end. */
+export interface WorldWitness {
+  spawned(id: number): void
+  /** The entity is still alive. */
+  despawning(entity: View): void
+}
+
 interface ViewClasses {
   readonly entities: readonly ViewClass[]
   readonly input: SeatInputViewClass
@@ -134,6 +141,8 @@ export class World implements TableHost {
   policy: WritePolicy | undefined
   /** @internal A server notes here where each entity ends, and a client what it must no longer draw. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
+  /** @internal Set in the world of a room with interest management. */
+  declare witness: WorldWitness | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
   releases: Releases | undefined
   /** @internal Set in the world of a server's room, if its game has timers. */
@@ -294,6 +303,7 @@ export class World implements TableHost {
     this.#dirty[table.type.index] = 1
     clearRow(this.ints, table.type, row, id, seat)
     table.places?.moved(row)
+    this.witness?.spawned(id)
     const view = table.viewAt(row)
     view.locked = Math.min(UNLOCKED, this.viewsLocked)
     return view
@@ -332,6 +342,7 @@ export class World implements TableHost {
     const at = table.type.base + COLUMN_FLAGS * table.type.rows + view.row
     const wasAlive = view.alive
     noteWrite(view)
+    if (wasAlive) this.witness?.despawning(view)
     this.ints[at] = (this.ints[at] ?? 0) | FLAG_DEAD
     this.#dirty[table.type.index] = 1
     if (this.policy) view.locked = DESPAWNED

@@ -2,7 +2,7 @@
  * What a body touches, and what a ray hits. Both read only the fields of a world. So they work in steps, in the server's
  * rules, on the world that a page draws, and on the world that a player saw.
  */
-import type { View, World } from '@tickmesh/shared/internal'
+import { phase, type View, type World } from '@tickmesh/shared/internal'
 import { newState } from './body-state.ts'
 import { BOX_LENGTH, boxesMeet, putBox } from './bounds.ts'
 import { groupsCollide } from './collision-groups.ts'
@@ -87,10 +87,16 @@ export class RaycastQueries {
   readonly #model: Model
   readonly #state = newState()
   readonly #box = new Float64Array(BOX_LENGTH)
-  readonly #record = new ContactRecord()
+  readonly #usualRecord = new ContactRecord()
+  readonly #interestRecord = new ContactRecord()
 
   constructor(model: Model) {
     this.#model = model
+  }
+
+  /** A step may still read its hit after `ctx.emit`, during which `interest.visible` may cast rays of its own. */
+  get #record(): ContactRecord {
+    return phase.isInInterest ? this.#interestRecord : this.#usualRecord
   }
 
   /** Finds the nearest thing, but not the entity `skipped`. Without `names`, it hits all but sensors. */

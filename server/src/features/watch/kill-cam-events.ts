@@ -7,7 +7,7 @@ import {
   MAX_WINDOW_TICKS,
   seatOfKey,
 } from '@tickmesh/shared/internal'
-import { EventBits } from '../../interest/event-bits.ts'
+import { EventBits } from './event-bits.ts'
 
 /** The frame that is being composed. */
 export interface EventFrame {

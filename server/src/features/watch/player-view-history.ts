@@ -6,9 +6,13 @@ import {
   type CollectionBlockStore,
   type CompiledEntity,
   type CompiledGame,
+  copyInts,
   copyRow,
   copyWorld,
+  EVENT_INDEX,
+  EventLog,
   type EventSource,
+  emitterOffset,
   FIRST_KEYED_ID,
   FRACTION_ONE,
   findRow,
@@ -113,13 +117,13 @@ export class PlayerViewHistory implements EventSource {
   readonly #mixed: Int32Array
   /** For each entity type: where the fields are that a screen draws between two ticks. */
   readonly #drawnFields: readonly (readonly number[])[]
-  readonly #eventStarts: number[] = []
+  /** The events of the composed frame, as those of tick 0. */
+  readonly #events: EventLog
   readonly #unusedSlides: KillCamSmoothing[] = []
   readonly #times = { viewTick: 0.5, presentTick: 0.5 }
   #isLagKnown = false
   /** With interest, the last snapshot that the player was sent up to the composed tick. */
   #newestSent: Int32Array | undefined
-  #eventCount = 0
   #tick = 0
   readonly #eventFrame: EventFrame = {
     shownTickOf: (emitter, isOwn) => this.#shownTickOf(emitter, isOwn),
@@ -134,6 +138,7 @@ export class PlayerViewHistory implements EventSource {
     this.#sim = sim
     this.#past = new DelayBuffer(sim, history, ticks, 'everything')
     this.#lifetimes = lifetimes.over(this.#past)
+    this.#events = new EventLog(game, 1)
     this.#stamps = new SnapshotRing(ticks, game.seatRows * WIDTH)
     this.#origins = new RecordRing(ticks)
     this.#interest = interest
@@ -150,7 +155,7 @@ export class PlayerViewHistory implements EventSource {
 
   /** The memory of the events. */
   get ints(): Int32Array {
-    return this.#past.events.ints
+    return this.#events.ints
   }
 
   /** Adds the tick that has just run. `hasInputs` is false for a tick that an idle period has left out. */
@@ -185,7 +190,7 @@ export class PlayerViewHistory implements EventSource {
     const at = screen.seat * WIDTH
     this.#screen = screen
     const isDirectBot = stamps[at + IS_DIRECT_BOT] === 1
-    this.#seen.lifetimes = isDirectBot ? undefined : this.#lifetimes
+    this.#seen.lifetimes = isDirectBot ? undefined : this.#lifetimes.of(screen.seat)
     this.#seen.level = this.#sim.world.level
     if (!this.#see(tick, stamps[at + OLDER] ?? -1, stamps[at + NEWER] ?? -1, stamps[at + FRACTION] ?? 0)) {
       let newest = tick
@@ -418,22 +423,30 @@ export class PlayerViewHistory implements EventSource {
   }
 
   #listEvents(screen: Screen, tick: number): void {
-    const decidedTo = screen.viewer?.heardTo ?? tick
-    const ownTo = Math.min(decidedTo, tick)
     const isAllPresent = this.#game.predict === 'all' && this.#interest === undefined
-    const otherTo = Math.min(decidedTo, isAllPresent ? tick : tick - Math.ceil(this.viewLag / FRACTION_ONE))
-    this.#eventCount = 0
+    const otherTo = isAllPresent ? tick : tick - Math.ceil(this.viewLag / FRACTION_ONE)
+    this.#events.begin(0)
     this.#tick = tick
     screen.events ??= new KillCamEvents(this.#game, this.#past.events, screen.seat)
-    screen.events.list(this.#eventFrame, screen.firstTick, otherTo, ownTo)
+    screen.events.list(this.#eventFrame, screen.firstTick, otherTo, tick)
   }
 
   /** Returns false if the frame is full. */
   #addEvent(tick: number, n: number, isOwn: boolean): boolean {
-    const { viewer } = this.#screen as Screen
-    if (viewer !== undefined && !this.#interest?.events.wasHeard(viewer, tick, n)) return true
-    if (this.#eventCount === MAX_EVENTS_PER_TICK) return false
-    this.#eventStarts[this.#eventCount++] = this.#past.events.at(tick, n)
+    const { seat, firstTick } = this.#screen as Screen
+    const from = this.#past.events
+    const to = this.#events
+    const count = to.count(0)
+    if (count === MAX_EVENTS_PER_TICK) return false
+    if (this.#interest === undefined) {
+      const at = to.add(0, 0, 0)
+      copyInts(from.ints, from.at(tick, n), to.ints, at, from.stride)
+      // In the tick of the join, the seat may have been another player's.
+    } else if (tick > firstTick) this.#interest.audiences.copyHeard(seat, from, tick, n, n + 1, to, 0)
+    if (to.count(0) === count) return true
+    // The server has timed the event, so the watcher needs no emitter.
+    const at = to.at(0, count)
+    to.ints[at + emitterOffset(this.#game.events[to.ints[at + EVENT_INDEX] ?? 0] as CompiledGame['events'][number])] = 0
     this.acts ||= isOwn
     return true
   }
@@ -447,18 +460,13 @@ export class PlayerViewHistory implements EventSource {
     return timeline === PREDICTED ? this.#tick : Math.floor(releasedTick(this.#heldUntil(entity), this.#times)) + 1
   }
 
-  /** The server has timed the events, so the watcher needs no emitters. */
-  hidesEmitter(): boolean {
-    return true
-  }
-
   /** The codec asks for one tick only, which stands for the whole packet. */
   count(): number {
-    return this.#eventCount
+    return this.#events.count(0)
   }
 
   at(_tick: number, n: number): number {
-    return this.#eventStarts[n] ?? 0
+    return this.#events.at(0, n)
   }
 }
 

@@ -47,8 +47,11 @@ export class UndoneCalls {
     const throws = this.#throwsOf(room)
     const nowMs = this.#options.timer.nowMs()
     const bug = bugOf(call)
-    if (room.backup.hasLastGood && throws.reported.pass(bug, nowMs) !== undefined) this.#report(room, call.error)
-    if (kindOf(call) === 'interest') return this.#hitsManyRooms(room, bug)
+    // An interest function may have interrupted a step, which goes on. So its crash file waits for the end of the tick.
+    const isInterest = kindOf(call) === 'interest'
+    if ((isInterest || room.backup.hasLastGood) && throws.reported.pass(bug, nowMs) !== undefined)
+      this.#report(room, call.error, room.match.inTick && !isInterest)
+    if (isInterest) return this.#hitsManyRooms(room, bug)
     this.count++
     if (!isOfTick(call)) return false
     this.countOfTicks++
@@ -81,11 +84,11 @@ export class UndoneCalls {
     return this.#throwingRooms.areMany(this.#rooms.size)
   }
 
-  #report(room: ServerRoom, error: unknown): void {
+  #report(room: ServerRoom, error: unknown, repeatsTick: boolean): void {
     const { crashFolder, crashIdentity, timer } = this.#options
     if (crashFolder === undefined || room.match.isOver) return
     const cause = causeOf(error)
-    if (room.match.inTick) return void crashFolder.keep(room.id, cause, () => crashReportOf(room, cause, crashIdentity))
+    if (repeatsTick) return void crashFolder.keep(room.id, cause, () => crashReportOf(room, cause, crashIdentity))
     // The room may be in the middle of a snapshot or a record.
     timer.wakeAt(timer.nowMs(), () => {
       if (room.match.isOver || !room.backup.hasLastGood) return

@@ -50,18 +50,21 @@ function sightFinder({ world }: Simulation, interest: Interest | undefined, room
   const finder = new VisibleSetFinder(interest.setup, world, room, () => {})
   const viewers = new WeakMap<object, ClientInterest>()
   const sightOf = ({ seat, forRules }: Reader): Sight => {
-    const viewer = viewers.get(forRules) ?? new ClientInterest(interest.setup, seat, forRules, 0)
+    const viewer = viewers.get(forRules) ?? new ClientInterest(interest.setup, seat, forRules)
     viewers.set(forRules, viewer)
     finder.find(viewer, undefined)
     return { seat, seen: finder.seen.slice(), isFar: farFrom(finder.centres, interest.setup) }
   }
   return (players) => {
+    interest.scope.enter()
     try {
       finder.begin()
       return players.map(sightOf)
     } catch {
       // The game's functions of interest may rely on what the rest of the tick does.
       return []
+    } finally {
+      interest.scope.leave()
     }
   }
 }

@@ -15,6 +15,7 @@ import { RESERVATIONS } from '../seats/replicated-reservations.ts'
 import { SAVED_SEATS } from '../seats/saved-seats-state.ts'
 import { UNFINISHED_JOINS } from '../seats/unfinished-joins-state.ts'
 import { MISSED_EVENTS } from '../snapshots/missed-events.ts'
+import { AUDIENCES } from '../snapshots/replicated-audiences.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import { ASIDE } from '../state/orphaned-data-state.ts'
 import { OWNED_EFFECTS } from '../state/owned-effects-state.ts'
@@ -41,6 +42,7 @@ export const ROOM_STATES = {
   TEAMS,
   IDLE_TIMES,
   MISSED_EVENTS,
+  AUDIENCES,
   RUN,
   SAVED_ROWS,
   OWNED_EFFECTS,

@@ -58,6 +58,8 @@ export class Match {
   readonly sim: Simulation
   readonly transaction: Transaction
   readonly writes: RoomWritePolicy
+  /** Only in development. */
+  readonly determinism: DeterminismGuard | undefined
   readonly history: WorldHistory
   readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
@@ -93,6 +95,7 @@ export class Match {
     this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
     this.history = new WorldHistory(this.keptTicks + staleTicks, game)
     const guard = development ? new DeterminismGuard() : undefined
+    this.determinism = guard
     const events = new PackedEventLog(game)
     const secrets = this.random.steps
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secrets })
@@ -126,14 +129,14 @@ export class Match {
     const despawns = game.entities.map((type) => new DespawnLog(type, Math.max(history.capacity, watchedTicksOf(this))))
     const lifetimes = new HistoryLifetimes(game, history, despawns)
     world.onDespawn = (index, row) => despawns[index]?.add(this.openTick, world.ints, row)
-    inputs.lifetimes = {
+    inputs.lifetimes = Array.from({ length: game.seatRows }, (_, seat) => ({
       game,
       find(type, id, isSpawn, tick) {
         // A replay rewinds without lifetimes, so it needs the result of this tick.
         inputs.isRepeatable = false
-        return lifetimes.find(type, id, isSpawn, tick)
+        return lifetimes.of(seat).find(type, id, isSpawn, tick)
       },
-    }
+    }))
     return lifetimes
   }
 

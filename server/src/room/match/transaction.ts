@@ -3,7 +3,7 @@
  * waits here until the call has ended. Transactions nest: the commit of an inner one hands its entries to the outer.
  */
 import { NetError } from '@tickmesh/shared'
-import type { World } from '@tickmesh/shared/internal'
+import { phase, type World } from '@tickmesh/shared/internal'
 import { WorldUndoLog } from './world-undo-log.ts'
 
 type Action = () => void
@@ -59,6 +59,7 @@ export class Transaction {
 
   /** Call this before a write that only the rules make. Throws outside a call. */
   beforeWrite(): void {
+    if (phase.isInInterest) throw inInterest()
     if (this.#depth === 0) throw outsideCall()
     if (!this.hasWritten) this.listeners.onFirstWrite?.()
     this.hasWritten = true
@@ -66,6 +67,7 @@ export class Transaction {
 
   /** Like `beforeWrite`, for a write to the world. Returns false if it is the server's own, and so needs no undo. */
   beforeWorldWrite(): boolean {
+    if (phase.isInInterest) throw inInterest()
     if (this.#isEnding || (this.#depth === 0 && (this.#isServerWriting || this.#isTicking()))) return false
     this.beforeWrite()
     return true
@@ -148,6 +150,10 @@ export class Transaction {
     }
     this.#isEnding = wasEnding
   }
+}
+
+function inInterest(): NetError {
+  return new NetError('BAD_STATE', 'a function of `rules.interest` changed the room.', 'Change it in a rule or a step.')
 }
 
 function outsideCall(): NetError {

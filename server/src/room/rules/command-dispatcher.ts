@@ -3,7 +3,8 @@
  * class passes the commands to the game's server code, and adds the events that this code emits to the tick.
  */
 import { NetError } from '@tickmesh/shared'
-import { MAX_EVENTS_PER_TICK, type QueuedCommand } from '@tickmesh/shared/internal'
+import { MAX_EVENTS_PER_TICK, type QueuedCommand, readEvent } from '@tickmesh/shared/internal'
+import type { EventAudiences } from '../../interest/event-audiences.ts'
 import type { Match } from '../match/match.ts'
 import { Culprit, type FailedCall } from './culprit.ts'
 import type { Continuation, HookRunner } from './hook-runner.ts'
@@ -13,11 +14,13 @@ export class CommandDispatcher {
   onThrow: (failed: FailedCall) => void = () => {}
   /** True once a step has sent a command without a press. Its handler may then compare positions in each tick. */
   hasUnpromptedCommands = false
+  /** Only with interest management. */
+  audiences: EventAudiences | undefined = undefined
   /** For each command of the tick, the code that has sent it. */
   private readonly senders: Culprit[] = []
   private readonly match: Match
   private readonly hookRunner: HookRunner
-  private events: { readonly name: string; readonly fields: Readonly<Record<string, unknown>> }[] = []
+  private events: { readonly event: Int32Array; readonly audience: Int32Array | undefined }[] = []
   private inCommands = false
 
   constructor(match: Match, hookRunner: HookRunner) {
@@ -47,10 +50,10 @@ export class CommandDispatcher {
     }
     if (this.inCommands) sim.context.emit(name, fields)
     else if (!isOver) {
-      const checked = sim.context.checkedEvent(name, fields)
+      const event = sim.context.checkedEvent(name, fields)
       if (sim.events.count(this.match.openTick) + this.events.length >= MAX_EVENTS_PER_TICK)
         this.match.writes.refuseOverflow('event', name)
-      this.events.push({ name, fields: checked })
+      this.events.push({ event, audience: this.audiences?.ofQueued(event) })
       this.match.transaction.onUndo(() => this.events.pop())
     }
   }
@@ -74,12 +77,20 @@ export class CommandDispatcher {
   }
 
   private emitQueued(): void {
-    const { events, match } = this
+    const { events, match, audiences } = this
     this.events = []
     match.transaction.onUndo(() => {
       this.events = events
     })
-    for (const { name, fields } of events) match.sim.context.emit(name, fields)
+    try {
+      for (const { event, audience } of events) {
+        const { name, values } = readEvent(match.game, event, 0)
+        if (audiences !== undefined) audiences.queued = audience
+        match.sim.context.emit(name, values)
+      }
+    } finally {
+      if (audiences !== undefined) audiences.queued = undefined
+    }
   }
 
   private call({ index, values }: QueuedCommand, culprit: Culprit): void {

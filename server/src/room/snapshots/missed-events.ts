@@ -8,7 +8,7 @@ import {
   EVENT_FIELDS,
   EVENT_INDEX,
   EVENT_KEY,
-  emitterOffset,
+  EventLog,
   is,
   isEventList,
   MAX_MISSED_EVENTS,
@@ -58,6 +58,8 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   readonly #match: Match
   readonly #players: readonly ServerPlayer[]
   readonly #interest: Interest | undefined
+  /** With interest management: the result of `#eventsFor`. */
+  readonly #heard: EventLog | undefined
   readonly #hasEvents: boolean
   readonly #lateTicks: number
   readonly #listsOthers: boolean
@@ -73,6 +75,7 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
     this.#hasEvents = events.length > 0
     this.#listsOthers = predict !== 'own' && interest === undefined
     this.#interest = interest
+    this.#heard = interest && new EventLog(match.game, 1)
   }
 
   endTick(tick: number): void {
@@ -123,22 +126,17 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   /** Returns the recent events that the player hears and `listed` lacks. If not all fit, it returns the newest. */
   #playable(player: ServerPlayer, tick: number, listed: MissedRow['events']): number[][] {
     const { game, sim } = this.#match
-    const { events: log } = sim
-    const interest = this.#interest
-    const viewer = interest?.viewerOf(player)
     const known = new Set(listed.map((event) => event.join()))
-    const ticks = Math.min(log.historyTicks, Math.ceil((PLAYABLE_MS * game.tickRate) / 1000))
+    const ticks = Math.min(sim.events.historyTicks, Math.ceil((PLAYABLE_MS * game.tickRate) / 1000))
     const events: number[][] = []
     for (let at = Math.max(ackTickOf(player), tick - ticks) + 1; at <= tick; at++) {
+      const log = this.#eventsFor(player, at)
       for (let n = 0; n < log.count(at); n++) {
-        if (interest !== undefined && (viewer === undefined || !interest.events.wasHeard(viewer, at, n))) continue
         const start = log.at(at, n)
         const type = game.events[log.ints[start + EVENT_INDEX] ?? 0]
         if (type === undefined) continue
         const event = [at, ...log.ints.subarray(start, start + EVENT_FIELDS + type.fields.length)]
-        if (known.has(event.join())) continue
-        if (interest?.events.isAnonymous(start)) event[1 + emitterOffset(type)] = 0
-        events.push(event)
+        if (!known.has(event.join())) events.push(event)
       }
     }
     return events.slice(Math.max(0, listed.length + events.length - MAX_MISSED_EVENTS))
@@ -148,7 +146,6 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
   #collect(player: ServerPlayer, tick: number): MissedRow {
     const { game, sim } = this.#match
     const lateTicks = this.#lateTicks
-    const { events: log } = sim
     const { seat } = player
     const ackTick = ackTickOf(player)
     const found = this.get(seat)
@@ -156,7 +153,8 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
     const events = kept?.events.filter(([at = 0]) => at > ackTick) ?? []
     let ownEnd = kept?.ownEnd ?? NEVER
     let othersEnd = this.#listsOthers ? (kept?.othersEnd ?? NEVER) : 0
-    for (let at = Math.max(kept?.tick ?? ackTick, tick - log.historyTicks) + 1; at <= tick; at++) {
+    for (let at = Math.max(kept?.tick ?? ackTick, tick - sim.events.historyTicks) + 1; at <= tick; at++) {
+      const log = this.#eventsFor(player, at)
       for (let n = 0; n < log.count(at) && ownEnd === NEVER; n++) {
         const start = log.at(at, n)
         const key = log.ints[start + EVENT_KEY] ?? 0
@@ -170,6 +168,18 @@ export class MissedEvents extends ReplicatedTable<MissedRow> {
       }
     }
     return { seat, tick, events, ownEnd, othersEnd }
+  }
+
+  /** Returns a log whose `tick` has the events that the player gets. The next call may overwrite it. */
+  #eventsFor({ seat, snapshots }: ServerPlayer, tick: number): EventLog {
+    const { events } = this.#match.sim
+    const heard = this.#heard
+    if (heard === undefined) return events
+    heard.begin(tick)
+    // In the tick of the join, the seat may have been another player's.
+    if (tick > snapshots.firstTick)
+      this.#interest?.audiences.copyHeard(seat, events, tick, 0, events.count(tick), heard)
+    return heard
   }
 }
 

@@ -5,8 +5,8 @@
 import {
   type BodyInput,
   type CompiledGame,
+  type HistoryLifetimes,
   LifetimeEncoder,
-  type Lifetimes,
   lifetimeWindow,
   type SnapshotSource,
 } from '@tickmesh/shared/internal'
@@ -21,6 +21,7 @@ export interface LifetimeLists {
 
 export class PlayerLifetimes implements LifetimeLists {
   readonly #game: CompiledGame
+  readonly #lifetimes: HistoryLifetimes
   readonly #encoder: LifetimeEncoder
   readonly #history: SnapshotSource
   readonly #interest: Interest | undefined
@@ -29,8 +30,9 @@ export class PlayerLifetimes implements LifetimeLists {
   /** What the last list was written for. Without interest, most players of a tick can share it. */
   readonly #last = { tick: -1, baselineTick: -1, sentMask: 0, length: 0 }
 
-  constructor(lifetimes: Lifetimes, history: SnapshotSource, interest: Interest | undefined) {
+  constructor(lifetimes: HistoryLifetimes, history: SnapshotSource, interest: Interest | undefined) {
     this.#game = lifetimes.game
+    this.#lifetimes = lifetimes
     this.#encoder = new LifetimeEncoder(lifetimes)
     this.#history = history
     this.#interest = interest
@@ -58,6 +60,7 @@ export class PlayerLifetimes implements LifetimeLists {
   /** Bit n of `sentMask` is 1 if the player was sent the snapshot of the tick `from + n`. */
   #encode(seat: number, { baseline, baselineTick, current, tick }: BodyInput, from: number, sentMask: number): number {
     const encoder = this.#encoder
+    this.#lifetimes.of(seat)
     encoder.begin(baseline, current, tick, tick - from)
     let before = from === baselineTick ? baseline : (this.#idsAt(seat, from, undefined) ?? baseline)
     for (let at = from + 1; at <= tick; at++) {

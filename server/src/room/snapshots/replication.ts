@@ -20,7 +20,6 @@ import {
   TAGGED_SNAPSHOT,
 } from '@tickmesh/shared/internal'
 import type { Interest } from '../../interest/interest.ts'
-import { recallViews } from '../../interest/recall-views.ts'
 import type { CompressionPriorLearner } from '../connection/compression-prior-learner.ts'
 import { type FragmentedPacket, FragmentSender } from '../connection/fragment-sender.ts'
 import type { GameCodecs } from '../connection/game-codecs.ts'
@@ -109,7 +108,6 @@ export class Replication {
   private isLast = false
   /** The tick for which `interest` was prepared. */
   private begunTick = -1
-  private hasTicked = false
 
   constructor(
     game: CompiledGame,
@@ -152,17 +150,6 @@ export class Replication {
     if (this.interest !== undefined || tick % everyTicks === 0) return true
     // Clients whose connection loses packets get extra snapshots between the usual ones, if the server has time.
     return overload === 0 && this.allowsExtras && this.hasLossyClients && tick % this.extraTicks === 0
-  }
-
-  /** Call this before a tick begins. `lastTick` is the one before it. Acts only in the first tick of a room that has resumed. */
-  recall(players: readonly ServerPlayer[], lastTick: number, nowMs: number): void {
-    if (this.hasTicked) return
-    this.hasTicked = true
-    if (this.interest === undefined || this.begunTick >= 0 || this.game.events.length === 0) return
-    const listeners = players.filter(isPersonInSeat)
-    if (listeners.length === 0) return
-    recallViews(this.interest, this.history, listeners, lastTick, nowMs)
-    this.begunTick = lastTick
   }
 
   /**
@@ -249,7 +236,6 @@ export class Replication {
         snapshots.nextBaseline = NO_SNAPSHOT
       else if (this.isLast) snapshots.nextBaseline = this.baselines.lastBaselineOf(player, tick)
       else snapshots.nextBaseline = isDue ? this.baselines.baselineOf(player, tick, nowMs) : NO_SNAPSHOT
-      if (isDue && !connection.isWelcomed) this.listenFor(player, tick, nowMs)
       snapshots.nextEarlier = this.baselines.earlierOf(player, tick)
       if (snapshots.nextBaseline !== NO_SNAPSHOT)
         snapshots.prior.update(prior, connection, snapshots.ackTick, tick, nowMs)
@@ -266,14 +252,6 @@ export class Replication {
       if (player !== undefined && player.snapshots.nextBaseline !== NO_SNAPSHOT)
         this.sendShared(players, i, player, nowMs)
     }
-  }
-
-  /** Who hears an event is decided when it happens. A player who is away gets the recent ones on their return. */
-  private listenFor(player: ServerPlayer, tick: number, nowMs: number): void {
-    if (this.game.events.length === 0 || this.interest?.viewerOf(player) === undefined || !isPersonInSeat(player))
-      return
-    this.prepare(tick)
-    this.interest.listen(player, nowMs)
   }
 
   /** Sends a client the next pieces of the level. Returns true if packets may follow. */
@@ -509,10 +487,6 @@ export class Replication {
       this.onMotionMismatch(this.game.entities[type]?.name ?? '', player, wholeRoom)
     }
   }
-}
-
-function isPersonInSeat({ seated, input }: ServerPlayer): boolean {
-  return seated && input.direct === undefined
 }
 
 function equalTypes(a: Uint8Array, b: Uint8Array): boolean {

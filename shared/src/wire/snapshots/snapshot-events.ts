@@ -15,8 +15,6 @@ export interface EventSource {
   count(tick: number): number
   /** Where event `n` of a tick starts in `ints`. */
   at(tick: number, n: number): number
-  /** @internal True if the client must not learn which entity has emitted event `n` of a tick. */
-  hidesEmitter?(tick: number, n: number): boolean
 }
 
 /** Encodes the events after tick `from`, up to `to`. Returns a hash of them. */
@@ -74,7 +72,7 @@ function encodeEvent(
   }
   const offset = layout.events[index]?.emitter ?? -1
   if (offset < 0) return hash
-  const emitter = log.hidesEmitter?.(tick, n) ? 0 : (ints[at + offset] ?? 0)
+  const emitter = ints[at + offset] ?? 0
   encodeKey(sink, models, layout, layout.eventKey, emitter, -1, tick)
   return hashStep(hash, emitter)
 }

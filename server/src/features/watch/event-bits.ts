@@ -1,4 +1,4 @@
-import { addBit, hasBit } from './bit-set.ts'
+import { addBit, hasBit } from '../../interest/bit-set.ts'
 
 /** One bit for each event of the last ticks. The memory grows with the most events that a tick has had. */
 export class EventBits {
