@@ -535,6 +535,7 @@ export {
 } from './world/interpolation.ts'
 export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlistedEvent } from './world/lifetimes.ts'
 export { packedLevelOf, useLevel } from './world/load-level.ts'
+export type { IdSecret, OpaqueIds } from './world/opaque-id.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
 export { isAfterPress, isKeyOfTick, seatOfKey } from './world/spawn-key.ts'
 export { TickLog } from './world/tick-log.ts'

@@ -29,7 +29,7 @@ async function scouts() {
     ids = new Set([...scout, ...thing].map(({ id }) => id))
   })
   const [room] = rooms
-  const [ann, mate, enemy] = room.world.scout
+  const [ann, mate, enemy] = [...room.world.scout].sort((a, b) => a.owner - b.owner)
   const seen = async (...entities) => {
     await lab.run(400)
     return entities.map(({ id }) => ids.has(id))

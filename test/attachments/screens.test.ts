@@ -267,12 +267,12 @@ describe('with interest', () => {
     const kitchen = new Kitchen(kitchenGame(), { interest: { ...INTEREST.interest, visible } })
     const [ann] = [await kitchen.join(20), await kitchen.join(20)]
     const { pot, cook } = kitchen.room.world
-    kitchen.room.call(() => Object.assign(pot.at(0), { carrier: cook.at(1).id, x: 200 }))
+    kitchen.room.call(() => Object.assign(pot.at(0), { carrier: cook.ownedBy(2).id, x: 200 }))
     await kitchen.lab.run(300)
     expect(seenBy(ann)).toEqual([1, 2, 1])
     kitchen.room.call(() => {
       pot.at(0).x = 0
-      cook.at(1).isSecret = true
+      cook.ownedBy(2).isSecret = true
     })
     await kitchen.lab.run(300)
     expect(seenBy(ann)).toEqual([0, 1, 1])
@@ -289,7 +289,7 @@ describe('with interest', () => {
       return rounds
     })
     const { room } = kitchen
-    const [pot, ann, bob] = [room.world.pot.at(0), room.world.cook.at(0), room.world.cook.at(1)]
+    const [pot, ann, bob] = [room.world.pot.at(0), room.world.cook.ownedBy(1), room.world.cook.ownedBy(2)]
     room.call(() => {
       Object.assign(pot, { carrier: bob.id, x: 200 })
       room.sendToViewers(pot, 'boils', { round: 1 })
@@ -312,7 +312,7 @@ describe('with interest', () => {
     const kitchen = new Kitchen(kitchenGame(), { interest: { visible: () => false } })
     const ann = await kitchen.join(20)
     expect(seenBy(ann)).toEqual([0, 1, 0])
-    kitchen.room.call(() => (kitchen.room.world.cook.at(0).rides = kitchen.room.world.van.at(0).id))
+    kitchen.room.call(() => (kitchen.room.world.cook.ownedBy(1).rides = kitchen.room.world.van.at(0).id))
     await kitchen.lab.run(300)
     expect(seenBy(ann)).toEqual([0, 1, 1])
   })

@@ -167,11 +167,12 @@ describe("the server's seenBy", () => {
       const { deer, hare, rock, card } = ctx.seenBy(hero).world
       if (ctx.predicting) return
       // The animals that move tell the moment.
-      const ages = [...deer, ...hare].map(({ x, vx }, n) => (vx ? (x - (animals[n % 6]?.x ?? 0)) / vx : 0))
+      const ages = [...deer, ...hare].map(({ x, vx }) => (vx ? (x - animals.find((one) => one.vx === vx).x) / vx : 0))
       const [age = 0] = ages.filter(Boolean)
       const isOneMoment = ages.every((each) => each === 0 || Math.abs(each - age) < 0.03)
       seen = {
-        ids: [...deer, ...hare].map(({ id }) => id),
+        counts: [deer.count, hare.count],
+        isInOrder: [deer, hare].every((table) => [...table].every(({ id }, n) => n === 0 || id > table.at(n - 1).id)),
         isOneMoment,
         isPast: ctx.tick * ctx.dt - age > 0.1,
         rock: rock.get(150, 0),
@@ -184,7 +185,7 @@ describe("the server's seenBy", () => {
 
   it('has shown and hidden entities and cells at one past moment, in their order, but none without a place', async () => {
     const whole = await seenWith(null)
-    expect(whole).toMatchObject({ isOneMoment: true, isPast: true, rock: 1, cards: 1 })
+    expect(whole).toMatchObject({ isInOrder: true, isOneMoment: true, isPast: true, rock: 1, cards: 1 })
     expect(await seenWith(VIEW)).toEqual({ ...(whole as object), cards: 0 })
   })
 })

@@ -41,7 +41,7 @@ describe('an army', () => {
     await match.run(1000)
     expect(ann.state('foe').map(({ y }) => y)).toEqual(Array(150).fill(3))
     match.room.call(() => {
-      for (const foe of [match.room.world.foe.at(298), match.room.world.foe.at(299)]) {
+      for (const foe of [...match.room.world.foe].filter(({ x }) => x >= 2980)) {
         match.room.emit('clash', { x: foe.x, y: foe.y })
         match.room.sendToViewers(foe, 'shout', {})
       }

@@ -332,11 +332,11 @@ it.each(
 
 it('a throw in `visible` for one entity hides only that one', async () => {
   const { game, rules } = gameWith((_name, result) => result)
-  const visible = (room, _player, { id }) => id !== room.world.walker.at(1).id || MISTAKES.throws('visible')
+  const visible = (_room, _player, { type, y }) => type !== 'walker' || y !== 1 || MISTAKES.throws('visible')
   const match = SET_UPS['a journal']({ game, rules: { ...rules, interest: { visible } } }, game, { development: false })
   const ann = await match.join('ann', 'main')
   await match.run(500)
-  expect([...ann.debug.server.walker].map(({ y }) => y)).toEqual([0, 2])
+  expect([...ann.debug.server.walker].map(({ y }) => y).sort()).toEqual([0, 2])
 })
 
 it.each(Object.keys(SET_UPS))(

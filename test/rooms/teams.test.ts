@@ -69,6 +69,7 @@ async function fourPlayers(more: Rules<Parties> = {}) {
     [ann, bob, cat, dan].map((player) =>
       player
         .state('hero')
+        .toSorted((a, b) => a.owner - b.owner)
         .map(({ life }) => life)
         .join(),
     )
@@ -140,7 +141,7 @@ describe('a teamOnly field', () => {
     expect(lives()).toEqual(['10,20', '10,20', '30', '40'])
     expect(ann.state('pet')).toHaveLength(1)
     match.room.call(() => {
-      match.room.sendToViewers(match.room.world.hero.at(0), 'said', { line: 'hero' })
+      match.room.sendToViewers(match.room.world.hero.ownedBy(1), 'said', { line: 'hero' })
       match.room.sendToViewers(match.room.world.pet.at(0), 'said', { line: 'pet' })
       player(2).team = 8
     })

@@ -97,10 +97,11 @@ describe('several centres', () => {
         viewer?.seat === 1 ? { x: 4000, y: 0, viewRadius: 500 } : undefined,
       ],
     })
-    await act((room) => [room.spawn('rat'), room.spawn('rat', { x: 1050 })])
+    const rats = []
+    await act((room) => rats.push(room.spawn('rat'), room.spawn('rat', { x: 1050 })))
     const seen: number[] = []
     for (const gap of [550, 500, 590, 610]) {
-      await act((room) => say(room, Object.assign(room.world.rat.at(0), { x: 4000 + gap }), `${gap}`))
+      await act((room) => say(room, Object.assign(rats[0], { x: 4000 + gap }), `${gap}`))
       seen.push(ann.state('rat').length)
     }
     expect(seen).toEqual([1, 2, 2, 1])
@@ -126,7 +127,7 @@ describe('room.sendToViewers', () => {
     await act((room) => say(room, room.spawn('rat', { x: 1050 }), 'spawned'))
     await act((room) => say(room, Object.assign(room.world.rat.at(0), { x: 2050 }), 'moved'))
     await act((room) => {
-      const [rat, hero] = [room.world.rat.at(0), room.world.hero.at(1)]
+      const [rat, hero] = [room.world.rat.at(0), room.world.hero.ownedBy(2)]
       room.despawn(rat)
       room.despawn(hero)
       say(room, rat, 'despawned')
@@ -137,7 +138,7 @@ describe('room.sendToViewers', () => {
   it('reaches the owner, obeys `visible` and `always`, and keeps its place among other messages', async () => {
     const { act, heard } = await castle({ visible: () => false, always: ['wall'] })
     await act((room) => {
-      say(room, room.world.hero.at(0), 'own')
+      say(room, room.world.hero.ownedBy(1), 'own')
       room.broadcast('said', { line: 'all' })
       say(room, room.spawn('rat', { x: 1000 }), 'hidden')
       say(room, room.spawn('wall'), 'always')

@@ -299,7 +299,11 @@ export class RoomProtocol implements SessionRoom {
     this.#protect()
     this.#adviseOn(welcome)
     this.client.sender.changes.isAllowed = welcome.holdsInputs === true
-    for (const world of this.client.prediction.worlds) world.mixesKeys = welcome.mixesKeys
+    const { mixesKeys, idSecret } = welcome
+    for (const world of this.client.prediction.worlds) {
+      world.mixesKeys = mixesKeys
+      world.opaqueIds = idSecret && { secretOf: () => idSecret }
+    }
   }
 
   /** The advisor comes with the code for WebRTC. If that does not load, the client stays on its WebSocket, and tries again on its next connection. */

@@ -43,6 +43,7 @@ import { EffectAnswers } from './rules/effect-answers.ts'
 import { EntityIdReuseGuard } from './rules/entity-id-reuse-guard.ts'
 import { HookRunner } from './rules/hook-runner.ts'
 import { LateTickRunner } from './rules/late-tick-runner.ts'
+import { OpaqueIdSource } from './rules/opaque-id-source.ts'
 import { RulesDiagnostics } from './rules/rules-diagnostics.ts'
 import { StepTransaction, type TickSteps } from './rules/step-transaction.ts'
 import { TickTimers, type TimersOptions } from './rules/tick-timers.ts'
@@ -110,6 +111,7 @@ export function assembleCore(
   const kicks = new Kicks(commit, options)
   states.add(kicks.rows)
   match.sim.context.referred = new EntityIdReuseGuard(match, players, states)
+  if (rules.interest !== undefined) match.sim.world.opaqueIds = features.add(new OpaqueIdSource(match, players))
   return {
     states,
     features,

@@ -202,7 +202,8 @@ export class RoomFacade {
     if (!this.canSpawn(type)) match.writes.refuseOverflow('spawn', type)
     const owner = (fields.owner ?? 0) as number
     hooks.checkSeat(owner, 'room.spawn')
-    return world.initialize(world.spawnByRules(this.#tableOf(type).type.index, world.takeId(), owner), fields)
+    const { index } = this.#tableOf(type).type
+    return world.initialize(world.spawnByRules(index, world.takeId(index, owner), owner), fields)
   }
 
   canSpawn(type: string, count = 1): boolean {

@@ -12,7 +12,8 @@ import type { View } from '../world/entity-view.ts'
 import { EVENT_FIELDS, type EventLog, LISTED_EVENTS, MAX_EVENTS_PER_TICK } from '../world/event-log.ts'
 import { emitterOffset } from '../world/event-values.ts'
 import { moveEntity } from '../world/extrapolation.ts'
-import { makeKey, mixKey } from '../world/spawn-key.ts'
+import { opaqueKey } from '../world/opaque-id.ts'
+import { KEY_ORDINALS, makeKey, mixKey } from '../world/spawn-key.ts'
 import type { Table, World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
 import type { RewoundWorld, SeatViews, SnapshotSource } from './lag-compensation/rewound-world.ts'
@@ -312,11 +313,34 @@ export class SimulationContext {
     const table = this.#tableNamed(name)
     this.#live.onEffect?.()
     if (table.count >= table.type.max) this.#live.policy?.refuseOverflow('spawn', name)
-    let key = this.#nextKey(this.spawned, 0)
-    if (this.#live.mixesKeys) key = mixKey(key)
-    const id = key !== 0 && !this.#live.has(key) && !this.referred?.has(key) ? key : this.#live.takeId()
+    const { index } = table.type
     const owner = (fields.owner ?? this.seat) as number
-    return this.#live.initialize(this.#live.spawn(table.type.index, id, owner), fields)
+    const id = this.#freeKey(index, owner) || this.#live.takeId(index, owner)
+    return this.#live.initialize(this.#live.spawn(index, id, owner), fields)
+  }
+
+  /** Returns 0 if the new entity gets no key. */
+  #freeKey(typeIndex: number, owner: number): number {
+    const { opaqueIds, mixesKeys } = this.#live
+    const counted = this.#nextKey(this.spawned, 0)
+    if (opaqueIds === undefined) return counted && this.#ifFree(mixesKeys ? mixKey(counted) : counted)
+    // No journal has the secret.
+    this.#inputs.isRepeatable = false
+    const secret = opaqueIds.secretOf(this.seat)
+    // A late press keeps the tick in which its client predicted it.
+    const tick = this.#tick - (this.#inputs.hasPress(this.seat) ? (this.#inputs.lateTicks[this.seat] ?? 0) : 0)
+    // Other types and other entities' steps begin at other slots, so that a hidden spawn seldom takes this one's.
+    const first = 5 * typeIndex + (this.entityId % 13)
+    let key = 0
+    for (let n = 0; n < KEY_ORDINALS && key === 0 && counted !== 0; n++) {
+      const candidate = opaqueKey(secret, owner & 1023, tick, (first + n) % KEY_ORDINALS)
+      key = this.#ifFree(mixesKeys ? mixKey(candidate) : candidate)
+    }
+    return key
+  }
+
+  #ifFree(key: number): number {
+    return this.#live.has(key) || this.referred?.has(key) ? 0 : key
   }
 
   despawn(entity: View): void {
@@ -353,7 +377,9 @@ export class SimulationContext {
     if (inputs.hasPress(seat) && !this.game.former?.rollsByTick) {
       // No real tick is negative. The count tells apart presses that get the same tick, because they had to queue.
       tick = ~(tick - inputs.useLateTicks(seat))
-      first = ((inputs.pressTotals[seat] ?? 0) & 0xff) << 20
+      if (this.#live.opaqueIds === undefined) first = ((inputs.pressTotals[seat] ?? 0) & 0xff) << 20
+      // With interest management, the count would tell others of hidden presses. A replay would use it.
+      else inputs.isRepeatable = false
     }
     return hashRandom(this.#live.seed, tick, this.entityId, first + this.draws++)
   }

@@ -48,6 +48,7 @@ import {
   type SeatInputViewClass,
 } from './input-view.ts'
 import type { Lifetimes } from './lifetimes.ts'
+import type { OpaqueIds } from './opaque-id.ts'
 import { rememberTable } from './scratch-world-copy.ts'
 import { Table, type TableHost } from './table.ts'
 
@@ -122,6 +123,8 @@ export class World implements TableHost {
   physicsRevision: number
   /** True if the entities that steps spawn get their ids by `mixKey`. */
   mixesKeys: boolean | undefined
+  /** @internal Set in a room with interest management. */
+  opaqueIds: OpaqueIds | undefined
   /** In a game with bodies: how often `ints` was replaced, as by a snapshot. */
   loads = 0
   settles = 0
@@ -240,8 +243,9 @@ export class World implements TableHost {
   }
 
   /** Returns an unused id below FIRST_KEYED_ID. */
-  takeId(): number {
+  takeId(typeIndex = 0, owner = 0): number {
     if (!phase.isInSteps) this.undo?.takingId()
+    if (this.opaqueIds?.draw !== undefined) return this.opaqueIds.draw(typeIndex, owner)
     for (;;) {
       const id = this.ints[HEADER_NEXT_ID] ?? 1
       this.ints[HEADER_NEXT_ID] = id + 1 >= FIRST_KEYED_ID ? 1 : id + 1

@@ -101,7 +101,7 @@ describe.each([
     const match = testMatch(game, rules, { bots: defineBots(game, { direct: true, fill: 4, play: () => ({}) }) })
     await match.join()
     await match.run(1_000)
-    const seen = match.bots[0]?.state('runner') ?? []
+    const seen = (match.bots[0]?.state('runner') ?? []).toSorted((a, b) => a.owner - b.owner)
     expect(seen).toMatchObject([
       { owner: 1, cards: [], plan: 1 },
       { owner: 2, cards: [2], plan: 2 },

@@ -94,6 +94,8 @@ export class PredictionDryRun {
     page.seat = seat
     page.world.level = world.level
     page.world.mixesKeys = world.mixesKeys
+    const secret = world.opaqueIds?.secretOf(seat)
+    page.world.opaqueIds = secret && { secretOf: () => secret }
     page.world.load(from)
     // A client knows only the presses of its own player.
     const presses = game.presses.length

@@ -42,6 +42,7 @@ export function welcomeOf(
     ...(restartMs === undefined ? {} : { restartMs }),
     ...(seat === 0 ? {} : { ahead }),
     ...(created === undefined ? {} : { created }),
+    ...(world.opaqueIds && { idSecret: seat === 0 ? [] : Array.from(world.opaqueIds.secretOf(seat)) }),
     ...(world.mixesKeys && { mixesKeys: true }),
   }
 }

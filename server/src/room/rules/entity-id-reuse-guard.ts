@@ -1,7 +1,7 @@
 /**
  * Keeps steps from giving a new entity an id that something still refers to. Such an id is a key (see spawn-key.ts), and
  * keys repeat: after 16,384 ticks or presses, and for a client whose press counters begin at 0. So it is enough to look
- * for references now and then, and after a join. An entity whose key is in use gets a counted id.
+ * for references now and then, and after a join. An entity whose key is in use gets an id from the server.
  */
 import { COLUMN_ID, describeGame, isRecord, type World } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'

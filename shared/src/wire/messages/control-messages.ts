@@ -214,6 +214,8 @@ export interface WelcomeMessage {
   readonly holdsInputs?: boolean
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean
+  /** Set in a room with interest management: encrypts the ids of what this seat's steps spawn (opaque-id.ts). */
+  readonly idSecret?: readonly number[]
   /** A VIEW message with the client's whole view follows. */
   readonly sendsView?: boolean
   /** The connection is quiet: it has short forms, and without standbys only one heartbeat in this many ms. */

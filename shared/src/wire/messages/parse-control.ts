@@ -266,6 +266,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   created: optional(isPlainObject),
   holdsInputs: optional(isBoolean),
   mixesKeys: optional(isBoolean),
+  idSecret: optional(Array.isArray),
   sendsView: optional(isBoolean),
   beatMs: optional(isCount),
   lacksWebRtc: optional(isBoolean),

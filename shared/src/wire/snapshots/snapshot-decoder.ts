@@ -159,7 +159,7 @@ export class SnapshotDecoder {
       if (!decodeHeldInputs(decoder, table, age, layout, timeline, out)) return 'malformed'
       timeline.show(timeline.steps - 1, out)
     }
-    if (eventReader?.decode(decoder, table, age, events, baselineTick, tick) === false) return 'malformed'
+    if (eventReader?.decode(decoder, table, age, events, baseline, baselineTick, tick) === false) return 'malformed'
     if (baseline !== undefined && timeline !== undefined) {
       for (let index = 0; index < layout.types.length; index++) this.#readPlain(index)
       this.#deltaPredictor.advance(baseline, timeline, this.level, baselineTick)

@@ -4,10 +4,15 @@ import type { BitSink, ModelTable } from '../../bytes/bit-model.ts'
 import { hashStep } from '../../bytes/hash.ts'
 import type { RangeDecoder } from '../../bytes/range-coder.ts'
 import { decodeResidual, decodeSymbol, encodeResidual, encodeSymbol } from '../../bytes/residual-coder.ts'
+import { type CompiledEntity, HEADER_COUNTS } from '../../game/compiled-game.ts'
+import { findRow } from '../../world/entity-rows.ts'
 import { EVENT_FIELDS, EVENT_INDEX, EVENT_KEY, type EventLog, MAX_EVENTS_PER_TICK } from '../../world/event-log.ts'
 import { decodeValue, encodeValue, inRange } from './field-residuals.ts'
 import type { SnapshotLayout } from './snapshot-layout.ts'
 import { decodeKey, encodeKey } from './spawn-key-codec.ts'
+
+/** An emitter with an id up to this is named by that id. */
+const SHORT_ID = 16
 
 /** Where the encoder finds events: a log of all of them, or only those that a client may know of. */
 export interface EventSource {
@@ -24,6 +29,7 @@ export function encodeEvents(
   age: number,
   layout: SnapshotLayout,
   log: EventSource | undefined,
+  baseline: Int32Array | undefined,
   from: number,
   to: number,
 ): number {
@@ -38,7 +44,7 @@ export function encodeEvents(
       encodeResidual(sink, models, layout.eventTick, tick - last)
       last = tick
       some = 1
-      hash = encodeEvent(sink, models, layout, log, n, tick, hashStep(hash, tick))
+      hash = encodeEvent(sink, models, layout, log, baseline, n, tick, hashStep(hash, tick))
     }
   }
   sink.encodeBit(models, age + layout.moreEvents + some, 0)
@@ -50,6 +56,7 @@ function encodeEvent(
   models: ModelTable,
   layout: SnapshotLayout,
   log: EventSource,
+  baseline: Int32Array | undefined,
   n: number,
   tick: number,
   start: number,
@@ -73,8 +80,26 @@ function encodeEvent(
   const offset = layout.events[index]?.emitter ?? -1
   if (offset < 0) return hash
   const emitter = ints[at + offset] ?? 0
-  encodeKey(sink, models, layout, layout.eventKey, emitter, -1, tick)
+  encodeKey(sink, models, layout, layout.eventKey, shortNameOf(layout, baseline, emitter), -1, tick)
   return hashStep(hash, emitter)
+}
+
+/** Returns the emitter's id, or if that is longer, a negative number that names its type and its row in the baseline. */
+function shortNameOf({ game }: SnapshotLayout, baseline: Int32Array | undefined, id: number): number {
+  const types = game.entities
+  for (let index = 0; index < types.length && baseline !== undefined && id > SHORT_ID; index++) {
+    const row = findRow(types[index] as CompiledEntity, baseline, baseline[HEADER_COUNTS + index] ?? 0, id)
+    if (row >= 0) return row * types.length + index < id ? ~(row * types.length + index) : id
+  }
+  return id
+}
+
+/** The reverse of `shortNameOf`. Returns 0 if the baseline has no such row. */
+function idOfName({ types }: SnapshotLayout, baseline: Int32Array | undefined, name: number): number {
+  if (name >= 0) return name
+  const plan = types[~name % types.length]
+  const row = Math.floor(~name / types.length)
+  return plan && baseline && row < (baseline[HEADER_COUNTS + plan.index] ?? 0) ? (baseline[plan.ids + row] ?? 0) : 0
 }
 
 export class EventReader {
@@ -94,6 +119,7 @@ export class EventReader {
     models: ModelTable,
     age: number,
     log: EventLog | undefined,
+    baseline: Int32Array | undefined,
     from: number,
     to: number,
   ): boolean {
@@ -110,12 +136,18 @@ export class EventReader {
       tick += gap
       some = 1
       if (gap < 0 || tick > to || count > MAX_EVENTS_PER_TICK || decoder.overrun > 4) return false
-      if (!this.#decodeEvent(decoder, models, log, tick)) return false
+      if (!this.#decodeEvent(decoder, models, log, baseline, tick)) return false
     }
     return true
   }
 
-  #decodeEvent(decoder: RangeDecoder, models: ModelTable, log: EventLog | undefined, tick: number): boolean {
+  #decodeEvent(
+    decoder: RangeDecoder,
+    models: ModelTable,
+    log: EventLog | undefined,
+    baseline: Int32Array | undefined,
+    tick: number,
+  ): boolean {
     const layout = this.#layout
     const index = decodeSymbol(decoder, models, layout.eventIndex, layout.eventBits)
     const plan = layout.events[index]
@@ -137,7 +169,7 @@ export class EventReader {
     }
     if (plan.emitter >= 0) {
       // An invalid id is decoded as 0, and then fails the check of the hash.
-      const emitter = decodeKey(decoder, models, layout, layout.eventKey, -1, tick)
+      const emitter = idOfName(layout, baseline, decodeKey(decoder, models, layout, layout.eventKey, -1, tick))
       hash = hashStep(hash, emitter)
       if (log !== undefined && at >= 0) log.ints[at + plan.emitter] = emitter
     }

@@ -124,7 +124,7 @@ export class SnapshotWriter {
     else encodePresence(sink, table, layout, baseline, current)
     this.fillTimeline(input)
     encodeHeldInputs(sink, table, age, layout, timeline, current, input.part)
-    const eventHash = encodeEvents(sink, table, age, layout, input.events, baselineTick, tick)
+    const eventHash = encodeEvents(sink, table, age, layout, input.events, baseline, baselineTick, tick)
     for (let index = 0; index < layout.types.length; index++) this.writePlain(sink, index, input)
     this.startHash = hashStep(eventHash, tick)
     return age

@@ -49,7 +49,7 @@ export function encodeKey(
   encodeSymbol(sink, models, plan.ordinal, ORDINAL_BITS, key & (KEY_ORDINALS - 1))
 }
 
-/** The reverse of `encodeKey`. Returns 0 if the data is invalid. */
+/** The reverse of `encodeKey`. Returns 0 if the data is invalid. If `before` is negative, the result may be, too. */
 export function decodeKey(
   decoder: RangeDecoder,
   models: ModelTable,
@@ -60,7 +60,7 @@ export function decodeKey(
 ): number {
   if (decoder.decodeBit(models, plan.keyed) === 0) {
     const key = before + 1 + decodeResidual(decoder, models, plan.gap)
-    return key > 0 && key < FIRST_KEYED_ID ? key : 0
+    return (key > 0 || before < 0) && key < FIRST_KEYED_ID ? key : 0
   }
   if (decoder.decodeBit(models, plan.foreign) === 1) return FIRST_KEYED_ID + decoder.decodeDirect(KEY_BITS)
   const seat = decoder.decodeDirect(layout.seatBits)
