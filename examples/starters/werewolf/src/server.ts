@@ -18,7 +18,7 @@ const werewolf = defineRules(game, {
     if (me === undefined) return
     // A bot takes over.
     me.seat = 0
-    if (room.state.phase !== 'waiting' && me.isAlive) choose(room, me, pick(room, targetsOf(room, me)))
+    if (room.state.phase !== 'waiting' && me.isAlive) choose(room, me, room.pick(targetsOf(room, me)))
   },
   messages: {
     choose(room, player, { target, turn }) {
@@ -43,9 +43,9 @@ function deal(room: Room): void {
   const humans = players.map(({ seat, attributes }) => ({ name: attributes.name, seat }))
   const parts = [...humans, ...BOTS].slice(0, Math.max(humans.length, MIN_CAST))
   const wolves = Math.floor((parts.length + 1) / 4)
-  const roles = parts.map((_, i) => (i < wolves ? 'wolf' : i === wolves ? 'seer' : 'villager'))
-  room.state.cast = parts.map((part) => {
-    const [role = 'villager'] = roles.splice(Math.floor(room.random() * roles.length), 1)
+  const roles = room.shuffle(parts.map((_, i) => (i < wolves ? 'wolf' : i === wolves ? 'seer' : 'villager')))
+  room.state.cast = parts.map((part, index) => {
+    const role = roles[index] ?? 'villager'
     return { ...part, role, isAlive: true, isSeen: false, choice: -1 }
   })
   Object.assign(room.state, { victim: -1, winner: '' })
@@ -58,7 +58,7 @@ function startPhase(room: Room, phase: 'night' | 'day'): void {
   const seconds = SECONDS[cast.some(({ isAlive, seat }) => isAlive && seat > 0) ? phase : 'onlyBots']
   Object.assign(room.state, { phase, turn: (turn + 1) % 65_536, endTick: room.tick + seconds * TICK_RATE })
   room.schedule('endPhase', seconds * 1000)
-  for (const member of cast) member.choice = member.isAlive && !member.seat ? pick(room, targetsOf(room, member)) : -1
+  for (const member of cast) member.choice = member.isAlive && !member.seat ? room.pick(targetsOf(room, member)) : -1
 }
 
 /** Villagers pick somebody at night, too. Otherwise the night's length would give the others away. */
@@ -76,7 +76,7 @@ function endPhase(room: Room): void {
   const votes = cast.map((_, index) => voters.filter(({ choice }) => choice === index).length)
   const leaders = [...votes.keys()].filter((index) => votes[index] === Math.max(1, ...votes))
   // Chance settles a tie among the wolves. A tie in the village spares everybody.
-  room.state.victim = phase === 'night' || leaders.length === 1 ? pick(room, leaders) : -1
+  room.state.victim = leaders.length === 1 || (phase === 'night' && leaders.length > 1) ? room.pick(leaders) : -1
   const victim = cast[room.state.victim]
   if (victim) victim.isAlive = false
   const living = cast.filter(({ isAlive }) => isAlive)
@@ -89,8 +89,4 @@ function endPhase(room: Room): void {
 function targetsOf({ state }: Room, me: Member): number[] {
   const isPack = ({ role }: Member) => state.phase === 'night' && role === 'wolf' && me.role === 'wolf'
   return state.cast.flatMap((other, index) => (other.isAlive && other !== me && !isPack(other) ? [index] : []))
-}
-
-function pick(room: Room, indexes: readonly number[]): number {
-  return indexes[Math.floor(room.random() * indexes.length)] ?? -1
 }

@@ -1,11 +1,10 @@
-import { testMatch } from 'tickmesh/testing'
+import { testMatch, testSecret } from 'tickmesh/testing'
 import { expect, test } from 'vitest'
 import { TICK_RATE } from '../src/game.ts'
 import { game, rules } from '../src/server.ts'
 
 /** Starts a game of seven, and names the players by the roles that they were dealt. */
-async function startGame() {
-  const match = testMatch(game, rules)
+async function startGame(match = testMatch(game, rules)) {
   const join = () => match.join()
   type Player = Awaited<ReturnType<typeof join>>
   const players: Player[] = []
@@ -47,6 +46,48 @@ test('players know only their own role, wolves know each other, and the seer lea
   expect(ann.room.state).toMatchObject({ phase: 'day', victim: indexOf(bob) })
   expect(rolesSeenBy(seer)).toEqual(['seer', 'villager', 'wolf'])
   expect(rolesSeenBy(ann)).toEqual(['villager', 'villager'])
+})
+
+test('nothing that a villager or a spectator gets tells who the wolves are, for a night and a day', async () => {
+  await testSecret(game, rules, {
+    secrets: ['as dealt', 'a wolf and the seer swap roles'],
+    async play(match, roles) {
+      const { state, players, wolf, seer, ann, bob, indexOf, allChoose } = await startGame(match)
+      const spectator = await match.spectate()
+      const [first, second] = [state.cast[indexOf(wolf)], state.cast[indexOf(seer)]]
+      if (first && second && roles !== 'as dealt') match.room.call(() => ([first.role, second.role] = ['seer', 'wolf']))
+      for (const player of players) player.send('say', { chat: 'wolves', text: 'Bob is next' })
+      await allChoose(bob)
+      ann.disconnect()
+      await ann.reconnect()
+      await match.until(() => state.phase === 'night', 181_000)
+      return { ann, bob, spectator }
+    },
+  })
+})
+
+test("nothing that a villager gets tells the night's choices, nor who has chosen", async () => {
+  await testSecret(game, rules, {
+    secrets: ['nobody', 'ann', 'bob'],
+    async play(match, target) {
+      const { wolf, ally, seer, ann, bob, choose } = await startGame(match)
+      if (target !== 'nobody') for (const player of [wolf, ally, seer]) choose(player, { ann, bob }[target])
+      await match.run(5_000)
+      return { ann, bob }
+    },
+  })
+})
+
+test('nothing that a wolf gets tells whom the seer has seen', async () => {
+  await testSecret(game, rules, {
+    secrets: ['wolf', 'ann'],
+    async play(match, target) {
+      const { state, players, wolf, ally, seer, ann, bob, choose } = await startGame(match)
+      for (const player of players) choose(player, player === seer ? { wolf, ann }[target] : player === bob ? ann : bob)
+      await match.until(() => state.phase === 'day')
+      return { wolf, ally }
+    },
+  })
 })
 
 test('only wolves read and write their chat, and the dead say nothing', async () => {
