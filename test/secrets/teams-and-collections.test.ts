@@ -1,7 +1,5 @@
-/**
- * Like secrets.test.ts, for teams, lists, records, texts and grids: two servers that differ only in what a client may not
- * know must send it the same bytes.
- */
+/** Lists, records, texts and grids that a client may not know change in every tick, and so do teams and owners. */
+import type { Room, Rules } from '@tickmesh/server'
 import {
   defineGame,
   fixed,
@@ -15,11 +13,9 @@ import {
   teamOnly,
   text,
   textField,
-} from '@tickmesh/shared'
-import { Impairment } from '@tickmesh/shared/internal'
-import { describe, expect, it } from 'vitest'
-import type { Room, Rules } from '../../src/index.ts'
-import { TestServer } from '../raw-client.ts'
+} from 'tickmesh'
+import { testSecret } from 'tickmesh/testing'
+import { expect, it } from 'vitest'
 
 const place = fixed(0, 255, 1 / 16)
 const code = () => int(0, 9999)
@@ -71,23 +67,33 @@ function valuesOf(random: SeededRandom) {
   }
 }
 
-/** What the client may not know is drawn with the seed `secret`. All else is the same for each seed. */
-function rulesWith(secret: number, seat: number, hasInterest: boolean): Rules<Squads> {
-  const [known, hidden] = [new SeededRandom(1), new SeededRandom(secret)]
+/** What the client may not know is drawn from `hidden`, and all else from `known`. Seat 0 is a spectator. */
+function rulesWith(
+  random: Record<'known' | 'hidden', SeededRandom>,
+  seat: number,
+  hasInterest: boolean,
+): Rules<Squads> {
   const hidesFar = hasInterest && seat !== 0
   function setTeams({ players, tick }: Room<Squads>): void {
     for (const player of players.values()) {
       const isInTeam = player.seat === 1 || (player.seat === 2 && isMateAt(tick))
-      player.team = isInTeam && seat === 1 ? 5 : hidden.int(0, 4)
+      player.team = isInTeam && seat === 1 ? 5 : random.hidden.int(0, 4)
     }
   }
   return {
-    ...(hasInterest && { interest: { grid: { x: 'x', y: 'y', radius: 30 }, budgetBytesPerSecond: 900 } }),
+    ...(hasInterest && {
+      interest: {
+        grid: { x: 'x', y: 'y', radius: 30 },
+        budgetBytesPerSecond: 900,
+        ...(seat === 0 && { center: () => ({ x: 0, y: 0 }) }),
+      },
+    }),
     onCreate(room) {
       for (let n = 1; n <= 5; n++) room.spawn('agent', { x: n === 3 ? FAR : n })
     },
     onTick(room) {
       const { tick, world } = room
+      const { known, hidden } = random
       setTeams(room)
       for (const [n, agent] of [...world.agent].entries()) {
         agent.owner = n === 4 ? ownerAt(tick) : n + 1
@@ -107,27 +113,25 @@ function rulesWith(secret: number, seat: number, hasInterest: boolean): Rules<Sq
   }
 }
 
-/** Returns all that the client in `seat` has received. Seat 0 is a spectator. */
-function traffic(secret: number, seat: number, hasInterest: boolean, loss: number) {
-  const server = new TestServer(squads, rulesWith(secret, seat, hasInterest), { spectators: {} })
-  const watched = server.connect({}, new Impairment({ seed: 5, loss }), loss === 0)
-  if (seat === 1) watched.hello()
-  server.run(100)
-  const others = Array.from({ length: 4 - seat }, () => server.join())
-  if (seat === 0) watched.hello({ spectate: 0 })
-  server.run(100)
-  server.play([watched, ...others], 250, [])
-  expect(new Set(watched.statuses)).toEqual(new Set(['ok']))
-  expect(watched.statuses.length).toBeGreaterThan(50)
-  return watched.received.map((bytes) => bytes.join())
-}
-
-describe.each([
+it.each([
   ['a player', 1, false, 0],
   ['a player with interest and loss', 1, true, 0.1],
   ['a spectator', 0, true, 0],
-])('the bytes that %s gets', (_, seat, hasInterest, loss) => {
-  it('do not depend on other teams, nor on hidden lists, records, texts and cells', () => {
-    expect(traffic(2, seat, hasInterest, loss)).toEqual(traffic(3, seat, hasInterest, loss))
-  })
-})
+])(
+  'the bytes that %s gets do not depend on other teams, nor on hidden lists, records, texts and cells',
+  (_, seat, hasInterest, loss) => {
+    const random = { known: new SeededRandom(0), hidden: new SeededRandom(0) }
+    return testSecret(squads, rulesWith(random, seat, hasInterest), {
+      secrets: [2, 3],
+      async play(match, seed) {
+        Object.assign(random, { known: new SeededRandom(1), hidden: new SeededRandom(seed) })
+        const player = await match.join({ network: { loss, link: loss > 0 ? 'webrtc' : 'websocket' } })
+        for (let n = 0; n < 3; n++) await match.join()
+        const observer = seat === 0 ? await match.spectate() : player
+        await match.run(3_000)
+        expect(observer.state('agent').length).toBeGreaterThan(2)
+        return observer
+      },
+    })
+  },
+)
