@@ -537,7 +537,7 @@ export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlis
 export { packedLevelOf, useLevel } from './world/load-level.ts'
 export type { IdSecret, OpaqueIds } from './world/opaque-id.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
-export { isAfterPress, isKeyOfTick, seatOfKey } from './world/spawn-key.ts'
+export { isAfterPress, isKeyOfTick, KEY_ORDINALS, makeKey, seatOfKey } from './world/spawn-key.ts'
 export { TickLog } from './world/tick-log.ts'
 export { guardUndeclaredProperties } from './world/undeclared-properties.ts'
 export {

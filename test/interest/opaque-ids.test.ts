@@ -1,6 +1,6 @@
 /** In a room with interest management, an id tells nothing of other spawns, and is still unique and predicted. */
 import { bool, defineGame, int, openJournal, press, Replay } from 'tickmesh'
-import { testMatch } from 'tickmesh/testing'
+import { testMatch, testSecret } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 
 const gameOf = (more = {}) =>
@@ -52,7 +52,7 @@ describe.each(['own', 'all'])("with predict: '%s'", (predict) => {
       const { match, ann, bob, spawn } = played
       if (hides) hide(played)
       await match.run(100)
-      // Of the same type, owner and tick, the later spawn gets another id, which only the server can tell from the first.
+      // In the same tick, a step's hidden coin would take the key of its visible one.
       if (hides && name !== 'a hidden coin by a press') hide(played)
       spawn('coin')
       ann.press('shoot')
@@ -61,6 +61,38 @@ describe.each(['own', 'all'])("with predict: '%s'", (predict) => {
       seen.push([bob.state('coin'), bob.state('hero')])
     }
     expect(seen[1]).toEqual(seen[0])
+  })
+})
+
+it("an event's key tells neither hidden presses nor hidden events, nor whose step it came from", async () => {
+  const step = (hero, { sneak, shout }, ctx) => {
+    if (sneak) ctx.emit('noise', { isLoud: false })
+    if (shout) ctx.emit('noise', { isLoud: true })
+    hero.noises += sneak + shout
+  }
+  const game = defineGame({
+    id: 'noises',
+    input: { sneak: press(), shout: press() },
+    events: { noise: { isLoud: bool() } },
+    entities: { hero: { fields: { noises: int(0, 9) }, step } },
+  })
+  const rules = {
+    onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
+    interest: { visible: () => false, hears: (_room, _viewer, _name, { isLoud }) => isLoud },
+  }
+  await testSecret(game, rules, {
+    secrets: [0, 1],
+    async play(match, culprit) {
+      const [ann, cat, bob] = [await match.join(), await match.join(), await match.join()]
+      await match.run(500)
+      for (let round = 0; round < 2; round++) {
+        if (culprit === 0) ann.press('shout')
+        else for (const name of ['sneak', 'shout']) cat.press(name)
+        await match.run(200)
+      }
+      expect(bob.events('noise')).toHaveLength(2)
+      return { bob }
+    },
   })
 })
 

@@ -2,10 +2,11 @@
  * Records the audience of each event when it is emitted. Snapshots, the lists of missed events and kill cams all read this
  * record, however late they are sent. An event that is undone leaves its record to the next one with its number.
  */
-import { EVENT_INDEX, type EventLog, TickLog } from '@tickmesh/shared/internal'
+import { type CompiledGame, EVENT_INDEX, type EventLog, TickLog } from '@tickmesh/shared/internal'
 import type { AudienceFinder } from './audience-finder.ts'
 import { hasBit } from './bit-set.ts'
 import type { EventPlace } from './event-places.ts'
+import { HeardEventKeys } from './heard-event-keys.ts'
 
 export class EventAudiences {
   readonly finder: AudienceFinder
@@ -15,8 +16,10 @@ export class EventAudiences {
   queued: Int32Array | undefined = undefined
   readonly #log: EventLog
   readonly #words: number
+  readonly #keys: HeardEventKeys
 
-  constructor(finder: AudienceFinder, log: EventLog, words: number, keptTicks: number) {
+  constructor(game: CompiledGame, finder: AudienceFinder, log: EventLog, words: number, keptTicks: number) {
+    this.#keys = new HeardEventKeys(game)
     this.finder = finder
     this.records = new TickLog(finder.audience.length, keptTicks)
     this.#log = log
@@ -44,6 +47,7 @@ export class EventAudiences {
    */
   copyHeard(seat: number, from: EventLog, tick: number, first: number, end: number, to: EventLog, toTick = tick): void {
     const { records } = this
+    this.#keys.begin()
     // The records of a tick's events follow each other.
     let record = first < end ? records.find(tick, first) : -1
     for (let n = first; record >= 0 && n < end; n++, record += records.stride) {
@@ -55,6 +59,7 @@ export class EventAudiences {
       for (let i = 0; i < from.stride; i++) to.ints[at + i] = from.ints[start + i] ?? 0
       const { named } = this.finder.places[to.ints[at + EVENT_INDEX] ?? 0] as EventPlace
       for (let i = 0; i < named.length; i++) if (!this.#has(record, 1 + i, seat)) to.ints[at + (named[i] ?? 0)] = 0
+      this.#keys.replace(seat, to.ints, at, tick)
     }
   }
 

@@ -94,7 +94,7 @@ export class Interest implements SeatViews {
     this.onlookers = new EntityViewers(setup, witnessed, this.viewers)
     this.witnesses = new LifetimeWitnesses(this.onlookers, witnessed, keptTicks)
     const audienceFinder = new AudienceFinder(setup, witnessed, this.onlookers, this.witnesses)
-    this.audiences = new EventAudiences(audienceFinder, events, this.onlookers.words, keptTicks)
+    this.audiences = new EventAudiences(setup.game, audienceFinder, events, this.onlookers.words, keptTicks)
     this.events = new EventFilter(setup.game, events, this.audiences)
     const past = this.viewsIn(history)
     this.filteredWorld = new FilteredWorld(setup, this.prioritizer, history, this.deadReckoning, past)
