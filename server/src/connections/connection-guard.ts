@@ -41,6 +41,8 @@ export interface Entry {
    * this for other clients: it returns what to tell them.
    */
   refuseNew?(): CloseReason
+  /** Logs and counts that the client was refused for `wrongCodesPerMinute`. */
+  guessRefused?(): void
   /** Call this when the connection has ended. Further calls do nothing. */
   left(): void
 }
@@ -119,7 +121,7 @@ export class ConnectionGuard {
   private readonly others: LastRefusal = {}
   private readonly waiting = new MessageBacklogLimit()
   /** Refused connections and requests since the start, by reason. */
-  private readonly refused = { origin: 0, perAddress: 0, rate: 0, pending: 0, full: 0, requests: 0 }
+  private readonly refused = { origin: 0, perAddress: 0, rate: 0, pending: 0, full: 0, requests: 0, codes: 0 }
   /** Limits health and metrics requests from this machine, so that requests from clients cannot block them. */
   private readonly watchers: TokenBucket
   private connections = 0
@@ -169,7 +171,8 @@ export class ConnectionGuard {
     }
     const refuseNew = isAbove ? () => this.refuse('connectionsPerAddress', visit, address) : undefined
     const entry = this.enter(guest?.budget, address, carriedFor !== undefined, refuseNew)
-    return { ok: true, entry: { ...entry, isBrowser: visit.origin !== undefined } }
+    const guessRefused = this.report.bind(this, this.describe('wrongCodesPerMinute', visit, address))
+    return { ok: true, entry: { ...entry, guessRefused, isBrowser: visit.origin !== undefined } }
   }
 
   /**
@@ -242,17 +245,20 @@ export class ConnectionGuard {
     return { ok: false, status: 403, code: 'ORIGIN_REFUSED', message }
   }
 
-  private refuse(
-    limit: RefusedRequest['limit'],
-    { peer, forwardedFor }: Arrival,
-    address: string | undefined,
-  ): Refused {
+  private refuse(limit: RefusedRequest['limit'], arrival: Arrival, address: string | undefined): Refused {
+    return this.report(this.describe(limit, arrival, address))
+  }
+
+  private describe(limit: RefusedRequest['limit'], { peer, forwardedFor }: Arrival, address?: string): RefusedRequest {
     const isUntrustedProxy = Boolean(forwardedFor) && !this.trusted.has(parseAddress(peer) ?? [])
-    const visit = { limit, address, isUntrustedProxy }
+    return { limit, address, isUntrustedProxy }
+  }
+
+  private report(visit: RefusedRequest): Refused {
     const { reason, status, code, message, report } = refusalOf(
       visit,
       this.limits,
-      this.guests.get(address ?? '')?.budget.connections,
+      this.guests.get(visit.address ?? '')?.budget.connections,
     )
     this.refused[reason]++
     this.options.onRefused?.(report, code, visit)

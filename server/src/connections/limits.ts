@@ -71,6 +71,12 @@ export interface Limits {
    * quarter of `connectionsPerAddress`. Without it, clients could easily use up the server's memory and CPU time.
    */
   readonly roomsPerMinute: number
+  /**
+   * How many rooms and parties that do not exist one address may ask for per minute, on average; 30 by default. This
+   * keeps strangers from guessing private codes. The shards of a cluster share this rate. The limit for one burst is
+   * `connectionsPerAddress`, or 16 if that is more.
+   */
+  readonly wrongCodesPerMinute: number
   /** Connections from all addresses together; 20,000 by default. Error: TOO_MANY_CONNECTIONS. */
   readonly maxConnections: number
   /**
@@ -110,6 +116,7 @@ const ADDRESS_LIMITS = [
   'addressShare',
   'httpRequestsPerSecond',
   'roomsPerMinute',
+  'wrongCodesPerMinute',
 ] as const satisfies readonly (keyof Limits)[]
 
 /**
@@ -139,6 +146,7 @@ export const DEFAULT_LIMITS: Limits = {
   addressShare: 0.5,
   httpRequestsPerSecond: 250,
   roomsPerMinute: 30,
+  wrongCodesPerMinute: 30,
   maxConnections: 20_000,
   maxPending: 4_000,
   maxAddresses: 65_536,

@@ -1,12 +1,13 @@
 /** Limits what all connections of one address may do together. */
 import { NetError } from '@tickmesh/shared'
+import { CodeGuesses } from './code-guesses.ts'
 import type { Limits } from './limits.ts'
 import { MessageBacklogLimit } from './message-backlog-limit.ts'
 import { MessageTokenBuckets, TokenBucket } from './token-bucket.ts'
 
 /** How many rooms the clients of one IP address may create in one burst, as a share of `connectionsPerAddress`. */
 const ROOM_BURST_SHARE = 0.25
-/** Every address may open at least this many connections in one burst, for example when all tabs are reloaded. */
+/** Every address may open at least this many connections in one burst, as when all tabs reload, and try as many codes. */
 const MIN_BURST = 16
 /** An address may send the HTTP requests of this many seconds in one burst, because a page loads many files. */
 const REQUEST_BURST_S = 4
@@ -27,6 +28,7 @@ export class PerIpLimits {
   readonly waiting: MessageBacklogLimit
   /** How fast the game's messages from this address are applied. */
   readonly pace: MessageTokenBuckets
+  readonly codes: CodeGuesses
   private readonly limits: Limits
   private readonly sent: MessageTokenBuckets
   private readonly roomBurst: number
@@ -38,6 +40,7 @@ export class PerIpLimits {
     const { connectionsPerAddress: max, roomsPerMinute } = limits
     this.handshakes = new TokenBucket(limits.handshakesPerSecond, Math.max(MIN_BURST, max), nowMs)
     this.requests = requestBucket(limits, nowMs)
+    this.codes = new CodeGuesses(limits.wrongCodesPerMinute, Math.max(MIN_BURST, max), nowMs)
     // All connections of an address together may always send at least as much as one connection.
     const times = Math.max(1, max * limits.addressShare)
     this.sent = new MessageTokenBuckets(limits, times, nowMs)
@@ -85,7 +88,7 @@ export class PerIpLimits {
     if (this.connections > 0 || this.pending > 0 || this.away > 0 || !this.waiting.isEmpty) return false
     const { handshakes, requests, sent, pace, rooms } = this
     const hasPlayed = !sent.isFull(nowMs) || !pace.isFull(nowMs) || !rooms.isFull(nowMs)
-    return !hasPlayed && handshakes.isFull(nowMs) && requests.isFull(nowMs)
+    return !hasPlayed && handshakes.isFull(nowMs) && requests.isFull(nowMs) && this.codes.isUnused(nowMs)
   }
 }
 

@@ -3,7 +3,7 @@ import type { NetErrorCode } from '@tickmesh/shared'
 import { type Limits, pendingPerAddress } from './limits.ts'
 
 /** Why the server refuses visitors. Refusals are counted by these reasons. */
-export type RefusalReason = 'origin' | 'perAddress' | 'rate' | 'pending' | 'full' | 'requests'
+export type RefusalReason = 'origin' | 'perAddress' | 'rate' | 'pending' | 'full' | 'requests' | 'codes'
 
 export interface RefusedRequest {
   readonly limit: keyof typeof ANSWERS
@@ -28,6 +28,7 @@ export interface Refusal {
 const ANSWERS = {
   handshakesPerSecond: ['rate', 429, 'TOO_FAST', 'Try again in a second'],
   httpRequestsPerSecond: ['requests', 429, 'TOO_FAST', 'Wait'],
+  wrongCodesPerMinute: ['codes', 429, 'TOO_FAST', 'Wait'],
   connectionsPerAddress: ['perAddress', 429, 'TOO_MANY_CONNECTIONS', 'Try again when one of them has ended'],
   pendingShare: ['pending', 503, 'TOO_MANY_CONNECTIONS', 'Try again in a second'],
   maxPending: ['pending', 503, 'TOO_MANY_CONNECTIONS', 'Try again in a second'],
@@ -39,6 +40,7 @@ const ANSWERS = {
 const PROBLEMS: Record<RefusedRequest['limit'], (count: number, who: string) => string> = {
   handshakesPerSecond: (count, who) => `${who} opens more than ${count} connections per second`,
   httpRequestsPerSecond: (count, who) => `${who} sends more than ${count} HTTP requests per second`,
+  wrongCodesPerMinute: (count, who) => `${who} tries more than ${count} wrong codes of rooms or parties per minute`,
   connectionsPerAddress: (count, who) => `${who} already has ${count} connections`,
   pendingShare: (count) => `${count} of its connections are still joining`,
   maxPending: (count) => `${count} connections are still joining`,

@@ -73,6 +73,8 @@ export interface RoomDirectory {
   isUpgrading?(): boolean
   /** Where new players may go while this shard stops. Undefined if no other shard takes them. */
   otherShard?(): OtherShard | undefined
+  /** How many shards the cluster has. */
+  shardCount?(): number
   /** Whether another shard has time for a new room. */
   hasCalmOthers?(): boolean
   /**

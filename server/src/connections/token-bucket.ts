@@ -4,7 +4,7 @@
  */
 export class TokenBucket {
   private thousandths = 0
-  private readonly perMs: number
+  private perMs: number
   private readonly full: number
   /** When tokens were last added. */
   lastMs: number
@@ -41,6 +41,11 @@ export class TokenBucket {
   /** Takes tokens even if there are too few. The bucket then stays empty for longer. */
   spend(amount: number): void {
     this.thousandths -= amount * 1000
+  }
+
+  setRate(perSecond: number, nowMs: number): void {
+    this.fill(nowMs)
+    this.perMs = perSecond
   }
 
   isFull(nowMs: number): boolean {

@@ -214,7 +214,8 @@ export class AdmissionChecks {
     )
   }
 
-  private async checkTicket(token: string, room: string | undefined): Promise<Ticket> {
+  /** Rejects unless the ticket is valid, and for this room if one is named. It is not used up. */
+  async checkTicket(token: string, room: string | undefined): Promise<Ticket> {
     if (this.tickets === undefined) {
       throw new NetError(
         'TICKET_INVALID',

@@ -8,14 +8,17 @@ import {
   parseLobbyHello,
 } from '@tickmesh/shared/internal'
 import type { AdmissionGrant } from '../connections/admission-grant.ts'
+import { TooManyGuesses } from '../connections/code-guesses.ts'
 import type { RemoteRoom } from '../connections/room-directory.ts'
 import { sendEnd, travelReason } from '../room/connection/player-connection.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
+import { ClientGuesses } from './client-guesses.ts'
 import { DEFAULT_ROOM } from './default-room.ts'
 import { withGuestOfTab } from './guest-of-tab.ts'
 import type { HostedGame } from './hosted-games.ts'
 import { noLobby } from './lobby-gateway.ts'
 import type { PeerInfo } from './peer-info.ts'
+import type { PreMigrationConnection } from './pre-migration-connections.ts'
 import { PreMigrationInputs } from './pre-migration-inputs.ts'
 import { roomOf } from './room-routing.ts'
 import { ServerBusyError } from './server-busy-error.ts'
@@ -46,12 +49,14 @@ export class Handshake {
   private readonly host: SessionHost
   private readonly link: Link
   private readonly info: PeerInfo
+  private readonly guesses: ClientGuesses
 
   constructor(session: Session, host: SessionHost, link: Link) {
     this.session = session
     this.host = host
     this.link = link
     this.info = session.info
+    this.guesses = new ClientGuesses(session.info, host)
   }
 
   receiveHello(message: ClientMessage): void {
@@ -86,7 +91,8 @@ export class Handshake {
     this.checkThen(
       (signal) => {
         hello = admission.resumeTokens.withSeat(hello)
-        return admission.checks.check(hello, address, signal, budget)
+        const check = () => this.ifConnected(() => admission.checks.check(hello, address, signal, budget))
+        return this.guesses.askForRoom(hello)?.then(check) ?? check()
       },
       (grant) => this.enter(admission.resumeTokens.withSeat(hello), grant),
       // If only a ticket names the room, it has resumed when the seat was reserved.
@@ -118,10 +124,7 @@ export class Handshake {
     const abort = new AbortController()
     this.session.phase = { name: 'checked', abort }
     this.orRefuse(() => {
-      const run = () => {
-        if (this.session.closing) throw new NetError('LEFT', 'the client left while it waited for the rooms.')
-        return check(() => abort.signal)
-      }
+      const run = () => this.ifConnected(() => check(() => abort.signal))
       const checked = this.host.keeper?.ready(room)?.then(run) ?? run()
       if (!(checked instanceof Promise)) return enter(checked)
       checked.then(
@@ -134,6 +137,11 @@ export class Handshake {
     })
   }
 
+  private ifConnected<Result>(run: () => Result): Result {
+    if (this.session.closing) throw new NetError('LEFT', 'the client left while it waited for the rooms.')
+    return run()
+  }
+
   /** The connection guard has logged and counted this refusal. */
   private refusedAsNew(): boolean {
     const refusal = this.info.refuseNew?.()
@@ -143,7 +151,7 @@ export class Handshake {
 
   /** Registers a player who connects before its room has moved to this shard. Its resume token proves who it is. */
   private prepare(hello: HelloMessage): void {
-    const takeBack = this.host.admission.prepare(hello, this.info.address ?? '', {
+    const takeBack = this.arriveEarly(hello, {
       enter: () => this.enterEarly(hello, inputs),
       sendAway: ({ code, message }) => this.session.drop(code, message),
       hasInputs: () => inputs.messages.length > 0,
@@ -152,6 +160,16 @@ export class Handshake {
     this.session.phase = { name: 'early', inputs }
     this.info.admitted?.()
     this.session.send({ t: 'ready' })
+  }
+
+  /** A refusal tells whether the room is about to move here, so it counts as a guess. */
+  private arriveEarly(hello: HelloMessage, arrival: PreMigrationConnection): () => void {
+    try {
+      return this.host.admission.prepare(hello, this.info.address ?? '', arrival)
+    } catch (error) {
+      this.guesses.ask(hello.room ?? DEFAULT_ROOM)
+      throw error
+    }
   }
 
   /** Gives the player its seat, now that its room runs here, and applies the inputs that arrived early. */
@@ -181,6 +199,7 @@ export class Handshake {
       const proxy = lobby.enter(hello, this.link, grant.identity, {
         address,
         credentials: grant.credentials,
+        codes: this.guesses,
         refuse: (code, message) => this.session.refuse(code, message),
         left: () => this.session.drop('LEFT', 'The client left the lobby.'),
         refuseIfFull: () => admission.joinQueue.refuseIfAllFull(),
@@ -227,6 +246,8 @@ export class Handshake {
 
   private admit(hello: HelloMessage, grant: AdmissionGrant): Participant {
     const participant = this.host.admission.admit(hello, this.link, grant, this.info.budget)
+    // The room may be new.
+    this.guesses.foundIfHere(hello)
     participant.player.connection.client.address = this.info.address
     if (this.host.admission.roomOf(hello, grant)?.saves?.isWaking === true)
       participant.player.connection.client.admitAgain = () => {
@@ -246,6 +267,7 @@ export class Handshake {
 
   private goElsewhere(hello: HelloMessage, place: RemoteRoom): void {
     const { address = '', carried = false } = this.info
+    this.guesses.found(place.room)
     const passed = this.host.admission.joinSecrets.passOn(hello)
     const proxy = this.host.directory?.carry(passed, this.link, place, { address, carried })
     const { room, url, epoch, shard } = place
@@ -262,9 +284,9 @@ export class Handshake {
     this.link.close({ code: 'MOVED', message: `the room "${to.room}" now runs at ${to.url}. Connect there.` })
   }
 
-  private turnAway({ reason, retryAfterMs }: ServerBusyError): void {
+  private turnAway({ reason, retryAfterMs }: NetError): void {
     this.session.closing = true
-    this.session.send({ t: 'refused', ...reason, retryAfterMs })
+    this.session.send({ t: 'refused', ...reason, ...(retryAfterMs !== undefined && { retryAfterMs }) })
     this.link.close(reason)
   }
 
@@ -282,7 +304,7 @@ export class Handshake {
       // Bots try again and again, so a refused bot is nothing to report.
       if (error instanceof NetError && this.info.isBot === true) this.session.drop(error.code, error.text)
       else if (error instanceof NetError && error.code === 'KICKED') this.refuseKicked(error)
-      else if (error instanceof ServerBusyError) this.turnAway(error)
+      else if (error instanceof ServerBusyError || error instanceof TooManyGuesses) this.turnAway(error)
       else if (error instanceof NetError) this.session.refuse(error.code, error.text)
       else this.session.failed(error, 'hello')
     }

@@ -4,11 +4,20 @@ import type { Link, LobbyHello } from '@tickmesh/shared/internal'
 import type { LobbyCredentials } from '../connections/lobby-credentials.ts'
 import type { ProxyConnection } from '../connections/room-directory.ts'
 
+/** Limits the guesses of a client's address at the codes of rooms and parties. */
+export interface CodeLimit {
+  /** Counts a code as wrong before it is looked up. Throws TOO_FAST if the address has tried too many. */
+  ask(code: string): void
+  /** Takes that back, because the room or party exists. */
+  found(code: string): void
+}
+
 /** What the lobby can do with a client's connection. */
 export interface LobbyConnection {
   /** The client's address, as the limits count it. */
   readonly address?: string
   readonly credentials?: LobbyCredentials | undefined
+  readonly codes?: CodeLimit
   /** Drops the client because of a message that it sent. */
   refuse(code: NetErrorCode, message: string): void
   /** Closes the connection because the client asked to leave. */

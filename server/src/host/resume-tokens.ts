@@ -152,6 +152,13 @@ export class ResumeTokens {
     return resume !== undefined && this.has(playerOf(resume))
   }
 
+  /** The id of the room in which a valid resume token has its seat. Changes nothing. */
+  roomOf(resume: string): string | undefined {
+    const id = playerOf(resume)
+    const secrets = this.players.get(id)
+    return secrets !== undefined && ResumeTokens.fits(resume, id, secrets.hashes) ? secrets.place?.room.id : undefined
+  }
+
   /**
    * Creates the resume token of a player who is about to get a seat. Call `placed` as soon as the player has the seat.
    * `onGone` is called when the player has left, or did not get a seat. If another shard ran the room before, pass the

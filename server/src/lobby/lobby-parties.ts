@@ -88,7 +88,9 @@ export class LobbyParties {
   }
 
   create(lobby: LobbyApi, client: LobbyClient): LobbyParty {
-    return this.viewOf(lobby.parties.create(client.about.id), lobby).shown
+    const party = lobby.parties.create(client.about.id)
+    client.about.codes?.found(guessOf(party.id))
+    return this.viewOf(party, lobby).shown
   }
 
   async join(lobby: LobbyApi, client: LobbyClient, code: string): Promise<LobbyParty> {
@@ -96,6 +98,7 @@ export class LobbyParties {
     const { parties } = lobby
     const { id: player } = client.about
     const id = codeWithoutRegion(this.options.region, code, PARTY_CODE_LENGTH) ?? pastedCode(code)
+    client.about.codes?.ask(guessOf(id))
     const untilMs = timer.nowMs() + (backend.isAlone ? 0 : HEARD_WITHIN_MS)
     while (parties.party(id) === undefined && timer.nowMs() < untilMs) await this.wait()
     if (clients.get(player) !== client)
@@ -103,6 +106,7 @@ export class LobbyParties {
     const party = parties.party(id)
     if (party === undefined)
       throw new NetError('JOIN_REFUSED', `there is no party "${code}".`, 'Ask a member for the code again.')
+    client.about.codes?.found(guessOf(id))
     const present = versionsOf(party.members.map((member) => lobby.person(member)))
     if (present.some((other) => backend.versions.areOtherGames(other, client.about.version)))
       throw new NetError('JOIN_REFUSED', `the party "${code}" plays another game.`, 'Open the lobby of that game.')
@@ -329,6 +333,11 @@ export class LobbyParties {
     const { timer } = this.options
     return new Promise((resolve) => void timer.wakeAt(timer.nowMs() + POLL_AGAIN_MS, resolve))
   }
+}
+
+/** No room's id has a space, so a room cannot make a party's code free. */
+function guessOf(party: string): string {
+  return `party ${party}`
 }
 
 function isViewOf(view: PartyView | undefined, party: Party, lobby: LobbyApi): boolean {

@@ -8,6 +8,7 @@ import type { LobbyParties } from './lobby-parties.ts'
 import { type LobbyBackend, lobbyOf } from './lobby-service.ts'
 import type { SeekingPlayer } from './matchmaking/criteria.ts'
 import { refuseOutdatedParty } from './party-game-version.ts'
+import { isPrivate } from './state/room-filters.ts'
 
 type Asked<Type extends LobbyRequest['t']> = Extract<LobbyRequest, { readonly t: Type }>
 
@@ -31,10 +32,41 @@ export class LobbyRequests {
   async carryOut(client: LobbyClient, request: Asked<'create' | 'find' | 'match' | 'party'>): Promise<LobbyAnswer> {
     if (request.t === 'party') return { party: await this.changeParty(client, request) }
     client.takeSeat()
-    if (request.t === 'find')
-      return { place: await this.backend.find(request.room, seatOf(client), client.about.version, this.region) }
+    if (request.t === 'find') {
+      const { room } = request
+      const find = () => this.backend.find(room, seatOf(client), client.about.version, this.region)
+      return { place: await this.guessed(client, room, find) }
+    }
     const asked = { ...request, attributes: safeAttributes(request.attributes ?? {}) }
-    return { place: await (asked.t === 'create' ? this.create(client, asked) : this.match(client, asked)) }
+    if (asked.t === 'match') return { place: await this.match(client, asked) }
+    return { place: await this.guessed(client, asked.room, () => this.create(client, asked)) }
+  }
+
+  /** Counts a request for a named room as a guess, unless the room turns out to exist, or the list shows it anyway. */
+  private async guessed(
+    { about: { codes } }: LobbyClient,
+    room: string | undefined,
+    reserve: () => Promise<LobbyPlace>,
+  ): Promise<LobbyPlace> {
+    const listed = room === undefined ? undefined : this.backend.lobby?.room(room)
+    if (room !== undefined && (listed === undefined || isPrivate(listed))) codes?.ask(room)
+    try {
+      const place = await reserve()
+      // The client may have typed the code in another form. Its friends at the same address will use this one.
+      for (const code of [room ?? place.room, place.room]) codes?.found(code)
+      return place
+    } catch (error) {
+      if (room !== undefined && error instanceof NetError && error.code === 'ROOM_FULL') codes?.found(room)
+      throw error
+    }
+  }
+
+  /** A code that is in use would lead its new owner into a stranger's private room. */
+  private unusedCode(): string {
+    for (;;) {
+      const code = codeWithRegion(this.region, drawRoomCode(this.entropy))
+      if (this.backend.lobby?.room(code) === undefined) return code
+    }
   }
 
   private async changeParty(client: LobbyClient, { act, code = '' }: Asked<'party'>): Promise<LobbyAnswer['party']> {
@@ -50,9 +82,9 @@ export class LobbyRequests {
     { room, attributes = {}, code, options, hurries }: Asked<'create'>,
   ): Promise<LobbyPlace> {
     const { version } = client.about
-    const isPrivate = code === true
-    const id = room ?? (isPrivate ? codeWithRegion(this.region, drawRoomCode(this.entropy)) : undefined)
-    const created = { ...attributes, ...(isPrivate && { private: true }), ...(options && { [UNLISTED]: options }) }
+    const hasCode = code === true
+    const id = room ?? (hasCode ? this.unusedCode() : undefined)
+    const created = { ...attributes, ...(hasCode && { private: true }), ...(options && { [UNLISTED]: options }) }
     const asked = { attributes: created, version }
     client.about.opens()
     return counted(client, (onMade) =>

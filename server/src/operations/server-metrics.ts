@@ -247,7 +247,7 @@ function hostMetrics({
     ['tickmesh_peers_dropped_total', 'Clients dropped for breaking a rule or a limit, by error code.', dropped, 'code'],
     [
       'tickmesh_handshakes_refused_total',
-      'Refused connections and HTTP requests, by reason.',
+      'Refused connections, HTTP requests and guesses at codes, by reason.',
       Object.entries(refused),
       'reason',
     ],

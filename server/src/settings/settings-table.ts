@@ -449,6 +449,11 @@ const limits = {
   'limits.connectionsPerAddress': limit('connectionsPerAddress', count, 'connections from one address'),
   'limits.handshakesPerSecond': limit('handshakesPerSecond', rate, 'new connections per second from one address'),
   'limits.roomsPerMinute': limit('roomsPerMinute', rate, 'rooms per minute that one address may create'),
+  'limits.wrongCodesPerMinute': limit(
+    'wrongCodesPerMinute',
+    rate,
+    'wrong room or party codes per minute from one address',
+  ),
   'limits.httpRequestsPerSecond': limit('httpRequestsPerSecond', rate, 'HTTP requests per second from one address'),
   'limits.pendingShare': limit('pendingShare', share, "share of an address's connections that may still be joining"),
   'limits.addressShare': limit('addressShare', share, "share of its clients' rates that one address may use"),

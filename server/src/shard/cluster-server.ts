@@ -195,6 +195,7 @@ export class ClusterServer {
       patienceMs: parts.handshakeMs * PATIENCE_SHARE,
       carry: (hello, link, place, address) => ingress.proxy(hello, link, place, address),
       otherShard: () => ingress.otherShard(),
+      shardCount: () => ingress.others.length + 1,
       hasCalmOthers: () => hasCalmOthers(this.#runtime?.node),
       isUpgrading: () => this.#drains === 'moving' && this.isLastOfVersion && this.#hasOthers,
     })

@@ -190,6 +190,21 @@ const CASES: Readonly<Record<keyof Limits, () => void>> = {
     expect(['c', 'd'].map(open)).toEqual(['in', 'in'])
     expect(server.host.rooms.size).toBe(4)
   },
+  wrongCodesPerMinute() {
+    const limits = { connectionsPerAddress: 20, wrongCodesPerMinute: 6 }
+    const budget = new PerIpLimits({ ...DEFAULT_LIMITS, ...limits }, 0)
+    const server = hosting(limits)
+    let next = 0
+    const guess = () => {
+      const client = server.connect({}, undefined, true, { budget })
+      client.hello({ room: `guess-${next++}`, create: false })
+      server.run(50)
+      return client.closed?.code ?? 'in'
+    }
+    expect(tally(22, guess)).toEqual({ ROOM_NOT_FOUND: 20, TOO_FAST: 2 })
+    server.run(20_000)
+    expect(tally(3, guess)).toEqual({ ROOM_NOT_FOUND: 2, TOO_FAST: 1 })
+  },
   maxConnections() {
     const { knock } = guarded({ maxConnections: 5 })
     let next = 0

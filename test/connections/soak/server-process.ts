@@ -14,7 +14,7 @@ const server = await serve(attackedGame, attackedRules, {
   spectators: {},
   roomIdleMs: 200,
   graceMs: 3_000,
-  limits: { handshakesPerSecond: 10_000, roomsPerMinute: 10_000, maxBusyShare: 1 },
+  limits: { handshakesPerSecond: 10_000, roomsPerMinute: 10_000, wrongCodesPerMinute: 10_000, maxBusyShare: 1 },
   log: ({ level, message }) => void (level === 'error' && errors.push(message)),
 })
 

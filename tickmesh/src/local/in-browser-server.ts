@@ -25,7 +25,7 @@ export function pageServer<S extends Shape>(
   const checks = development ?? IN_DEVELOPMENT
   const parts = {
     timer: { nowMs: realTime.now, wakeAt: realTime.at },
-    entropy: () => Math.floor(Math.random() * 2 ** 32),
+    entropy: () => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
     log: showLine,
   }
   const hostOptions = {

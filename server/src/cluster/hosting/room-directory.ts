@@ -52,6 +52,7 @@ export interface RoomGateOptions {
   /** Where new players may go while this shard stops. */
   readonly otherShard?: () => OtherShard | undefined
   readonly hasCalmOthers?: () => boolean
+  readonly shardCount?: () => number
 }
 
 const ASK_AGAIN_MS = 100
@@ -109,6 +110,10 @@ export class RoomGate implements RoomDirectory {
 
   otherShard(): OtherShard | undefined {
     return this.options.otherShard?.()
+  }
+
+  shardCount(): number {
+    return this.options.shardCount?.() ?? 1
   }
 
   hasCalmOthers(): boolean {

@@ -73,7 +73,9 @@ export class Parties implements PartyApi {
 
   create(leader: string): Party {
     this.#leaveFor(leader)
-    const id = this.#newId()
+    let id = this.#newId()
+    // With a code that is in use, the leader would join a stranger's party.
+    while (this.party(id) !== undefined) id = this.#newId()
     this.#send(this.#store.change(id, [leader], []))
     return { id, leader, members: [leader] }
   }

@@ -33,7 +33,13 @@ export interface ServerTasks {
 
 const NO_LIMIT = 1_000_000
 const newGuest = () => ({ id: randomUUID(), isGuest: true })
-const RAISED = ['maxConnections', 'connectionsPerAddress', 'handshakesPerSecond', 'roomsPerMinute'] as const
+const RAISED = [
+  'maxConnections',
+  'connectionsPerAddress',
+  'handshakesPerSecond',
+  'roomsPerMinute',
+  'wrongCodesPerMinute',
+] as const
 
 /** Unlike `tickmesh deploy`, this needs neither the sources nor Vite. */
 function deployedProject(own: ServeOptions) {
