@@ -68,13 +68,16 @@ test('interest allocates next to nothing for armies and hordes', () => {
   expect(bytesPerTick).toBeLessThanOrEqual(2 * BYTES_GOAL)
 })
 
-test('the packed history of a room with kill cams and spectators allocates next to nothing', () => {
-  const script = new URL('./history-garbage-process.ts', import.meta.url)
-  const { bytesPerTick, arrayBytes, frames } = measureScript<Record<string, number>>(script)
-  expect(frames).toBeGreaterThan(2_000)
-  expect(arrayBytes).toBeLessThanOrEqual(0)
-  expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL)
-})
+test.each(['everything', 'interest'])(
+  'the past for kill cams and spectators allocates next to nothing, with %s',
+  (mode) => {
+    const script = new URL('./history-garbage-process.ts', import.meta.url)
+    const { bytesPerTick, arrayBytes, frames } = measureScript<Record<string, number>>(script, [mode])
+    expect(frames).toBeGreaterThan(2_000)
+    expect(arrayBytes).toBeLessThanOrEqual(0)
+    expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL)
+  },
+)
 
 test('characters and a lasting world allocate nothing in the ticks between their saves', () => {
   const script = new URL('./saves-garbage-process.ts', import.meta.url)

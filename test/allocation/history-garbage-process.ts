@@ -1,5 +1,19 @@
-/** Prints how many bytes a tick allocates in a mostly empty room with events, which keeps its past for kill cams and spectators. */
-import { angle, axis2, button, defineGame, int, press, textField, watchable } from '@tickmesh/shared'
+/**
+ * Prints how many bytes a tick allocates in a mostly empty room with events, which keeps its past for kill cams and spectators.
+ * With the argument `interest`, a `visible` that reads the private state decides what they see.
+ */
+import {
+  angle,
+  axis2,
+  button,
+  defineGame,
+  defineState,
+  int,
+  press,
+  stateOf,
+  textField,
+  watchable,
+} from '@tickmesh/shared'
 import { ServerRoom } from './server-room.ts'
 import { tickGarbage, warmUp } from './tick-garbage.ts'
 
@@ -8,8 +22,11 @@ const SIDE = 2_000
 const ROUNDS = 700
 const NO_VALUES = {}
 
+const hasInterest = process.argv[2] === 'interest'
+
 const game = defineGame({
   id: 'sparse',
+  ...(hasInterest && { state: stateOf() }),
   maxPlayers: PLAYERS,
   watch: watchable({ maxMsAgo: 1_000 }),
   // The players of `ServerRoom` send these inputs.
@@ -26,7 +43,11 @@ const game = defineGame({
   },
 })
 
-const room = new ServerRoom(game, PLAYERS, 5, 1, {}, { spectators: {} }, { roundTripMs: (player) => 60 * player })
+const state = defineState({ initial: () => ({ ghosts: [2], roles: { 1: 'seer' } }) })
+const visible = (room, viewer, { owner }) =>
+  !room.state.ghosts.includes(owner) || room.state.roles[viewer?.seat ?? 0] === 'seer'
+const rules = hasInterest ? { state, interest: { visible } } : {}
+const room = new ServerRoom(game, PLAYERS, 5, 1, rules, { spectators: {} }, { roundTripMs: (player) => 60 * player })
 warmUp(room, 15_000)
 
 const arraysBefore = process.memoryUsage().arrayBuffers

@@ -5,7 +5,7 @@ import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
 import { gapsOf, Kitchen, kitchenGame, wayBack } from './kitchen.ts'
 
-const INTEREST = { interest: { grid: { radius: 50, around: ['cook'] } } }
+const INTEREST = { interest: { grid: { radius: 50, around: ['cook'], limitsSpectators: false } } }
 
 describe.each([20, 200])('at a round trip of %i ms', (rttMs) => {
   it.each([

@@ -89,7 +89,8 @@ it('a spectator with a delay misses nothing in a move, and its picture goes on',
 
 it.each<[string, Parameters<typeof watching>[0]]>([
   ['without a delay', { delayMs: 0 }],
-  ['in a room with interest', { more: { interest: { visible: () => false } } }],
+  ['in a room with interest', { more: { interest: { visible: () => true } } }],
+  ['who sees around a point', { more: { interest: { grid: { radius: 5 }, center: () => ({ x: 0, y: 0 }) } } }],
 ])('so does a spectator %s', LONG, (_name, how) => expectSeamlessMove(how))
 
 it('it misses nothing if the room moves on, and back, within its delay', LONG, async () => {

@@ -183,7 +183,7 @@ describe('a teamOnly field', () => {
     ['without interest', {}],
     [
       'with interest and a small budget',
-      { interest: { grid: { ...NEAR.grid, radius: 2000 }, budgetBytesPerSecond: 200 } },
+      { interest: { grid: { ...NEAR.grid, radius: 2000, limitsSpectators: false }, budgetBytesPerSecond: 200 } },
     ],
   ])(
     'is right in each snapshot while teams and owners change and packets get lost, %s',

@@ -73,7 +73,6 @@ function rulesWith(
   seat: number,
   hasInterest: boolean,
 ): Rules<Squads> {
-  const hidesFar = hasInterest && seat !== 0
   function setTeams({ players, tick }: Room<Squads>): void {
     for (const player of players.values()) {
       const isInTeam = player.seat === 1 || (player.seat === 2 && isMateAt(tick))
@@ -99,7 +98,7 @@ function rulesWith(
         agent.owner = n === 4 ? ownerAt(tick) : n + 1
         const isOwn = seat === 1 && agent.owner === 1
         const isOfTeam = isOwn || (seat === 1 && agent.owner === 2 && room.players.has(2) && isMateAt(tick))
-        const isSeen = !hidesFar || agent.x !== FAR
+        const isSeen = !hasInterest || agent.x !== FAR
         // Known values last for some ticks, so that hidden ones often have the same contents as a known one.
         const [plain, secrets] = [valuesOf(new SeededRandom(n + 9 * (tick >> 3))), valuesOf(hidden)]
         Object.assign(agent, (isSeen ? plain : secrets).open, (isOfTeam ? plain : secrets).ofTeam)
@@ -107,7 +106,7 @@ function rulesWith(
         if (tick % 20 === 0) room.sendToViewers(agent, 'said', { line: agent.name })
       }
       world.ground.set(known.int(0, 20), known.int(0, 20), known.int(0, 99))
-      world.ground.set(FAR, 5, (hidesFar ? hidden : known).int(0, 99))
+      world.ground.set(FAR, 5, (hasInterest ? hidden : known).int(0, 99))
       world.mines.set(hidden.int(0, 255), hidden.int(0, 31), hidden.int(0, 99))
     },
   }
@@ -116,7 +115,8 @@ function rulesWith(
 it.each([
   ['a player', 1, false, 0],
   ['a player with interest and loss', 1, true, 0.1],
-  ['a spectator', 0, true, 0],
+  ['a spectator', 0, false, 0],
+  ['a spectator with interest', 0, true, 0],
 ])(
   'the bytes that %s gets do not depend on other teams, nor on hidden lists, records, texts and cells',
   (_, seat, hasInterest, loss) => {

@@ -40,7 +40,7 @@ export function scriptedRules({ room: setting, hasInterest, calls }: Scenario, s
     savedFields: { hero: ['gold', 'bag'] },
     lasting: setting === 'persistent',
     rests: false,
-    ...(hasInterest && { interest: { grid: { radius: 60, around: ['hero'] as const } } }),
+    ...(hasInterest && { interest: { grid: { radius: 60, around: ['hero'] as const, limitsSpectators: false } } }),
     onCreate: (room) => script.hook('onCreate', room, () => furnish(room, script)),
     onJoin: (room, player) =>
       script.hook('onJoin', room, () => {

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { COUNTED, counters, countOn, Faults, faultOf } from './counters.ts'
 
 const BAD = { rttMs: 250, jitterMs: 120, loss: 0.08, ordered: false }
-const TIGHT = { grid: { x: 'x', y: 'y', radius: 40 }, budgetBytesPerSecond: 300 }
+const TIGHT = { grid: { x: 'x', y: 'y', radius: 40, limitsSpectators: false }, budgetBytesPerSecond: 300 }
 
 function labOf({ definition = {}, more = {}, host = {} } = {}) {
   const faults = new Faults()

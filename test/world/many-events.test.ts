@@ -33,7 +33,7 @@ const game = defineGame({
 
 it.each([
   ['without', undefined],
-  ['with', { grid: { radius: 50, around: ['hero'] } }],
+  ['with', { grid: { radius: 50, around: ['hero'], limitsSpectators: false } }],
 ] as const)('players, kill cams, spectators and recordings get each event once, %s interest', async (_, interest) => {
   const rules = defineRules(game, {
     ...(interest && { interest }),
@@ -52,7 +52,7 @@ it.each([
   const clients = [
     await lab.join({ path: { rttMs: 100, loss: 0.2, ordered: false }, displayHz: 20 }),
     await lab.join({ path: { rttMs: 20 }, displayHz: 20 }),
-    ...(interest ? [] : [await lab.join({ path: { rttMs: 20 }, displayHz: 20, spectateMs: 1_000 })]),
+    await lab.join({ path: { rttMs: 20 }, displayHz: 20, spectateMs: 1_000 }),
   ]
   const heard = clients.map((client, at) => {
     const events: string[] = []

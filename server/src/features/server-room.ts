@@ -17,6 +17,7 @@ import type { Saves } from './saves/saves.ts'
 import { SpectatorFeature } from './spectators/spectator-feature.ts'
 import { SpectatorFeed } from './spectators/spectator-feed.ts'
 import type { SpectatorLimits } from './spectators/spectator-limits.ts'
+import { SpectatorView } from './spectators/spectator-view.ts'
 import { KillCams } from './watch/kill-cams.ts'
 import { SavedSeats } from './worlds/saved-seats.ts'
 
@@ -48,7 +49,7 @@ export class ServerRoom extends CoreRoom {
   ) {
     super(game, rules, codecs, options, schedule)
     const { features, states, match, time } = this.core
-    const { interest, notifier, output, onPlainType, held } = this.traffic
+    const { interest, notifier, output, onPlainType, held, replication } = this.traffic
     const { handle } = time
     /** Removes a player for good, even if its connection is lost. */
     const dismiss = (player: ServerPlayer, reason: CloseReason): void => {
@@ -57,7 +58,11 @@ export class ServerRoom extends CoreRoom {
     }
 
     const { spectators } = options
-    this.#makeFeed = () => spectators && new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType)
+    this.#makeFeed = () => {
+      if (spectators === undefined) return undefined
+      const view = interest && new SpectatorView(match, interest, replication)
+      return new SpectatorFeed(match, codecs, notifier, options, spectators, onPlainType, view)
+    }
     const feed = options.spectatesOnDemand ? undefined : this.#makeFeed()
     const { seats, backup, triedDeliveries } = this
     const parts = { ...this.core, rules, seats, backup, output, held, feed, handle, options, dismiss, triedDeliveries }

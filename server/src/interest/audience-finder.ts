@@ -6,7 +6,7 @@
 import { EVENT_INDEX, readEvent, type Table } from '@tickmesh/shared/internal'
 import { addBit, hasBit, removeBit } from './bit-set.ts'
 import type { CompiledInterest } from './compiled-interest.ts'
-import type { EntityViewers, Onlooker } from './entity-viewers.ts'
+import { type EntityViewers, SPECTATORS } from './entity-viewers.ts'
 import { type EventPlace, eventPlacesOf } from './event-places.ts'
 import type { LifetimeWitnesses, WitnessSources } from './lifetime-witnesses.ts'
 
@@ -122,6 +122,7 @@ export class AudienceFinder {
     // An entity that stands beyond `radius` may still be hidden, so `leaveRadius` does not count.
     if (hasPosition) this.findNear(place, ints, at, 1)
     if (mayBeHidden) {
+      removeBit(near, SPECTATORS.seat)
       if (!hasPosition || near.some(Boolean)) this.onMissed?.(place.name, 'only a position')
     } else if (hasPosition) addAll(hearers, near)
     // An event whose `entityRef` names nothing that can be seen is no announcement to all.
@@ -145,6 +146,7 @@ export class AudienceFinder {
     const { near, hearers, all } = this
     near.fill(0)
     if (this.setup.rule.visible === undefined && place.position.length > 0) this.findNear(place, ints, at, 2)
+    removeBit(near, SPECTATORS.seat)
     for (const offset of place.named) {
       const owner = this.sources.world.find(ints[at + offset] ?? 0)?.owner ?? 0
       if (owner !== 0 && hasBit(all, owner)) addBit(near, owner)
@@ -157,11 +159,11 @@ export class AudienceFinder {
   private ask(ints: Int32Array, at: number): void {
     const { hearers, all } = this
     const { rule, game } = this.setup
-    const { players } = this.sources
+    const { viewers } = this
     const { name, values } = readEvent(game, ints, at)
     const room = this.sources.room()
-    for (let i = 0; i < players.length; i++) {
-      const { seat, seated, forRules } = players[i] as Onlooker
+    for (let i = 0; i < viewers.count; i++) {
+      const { seat, seated, forRules } = viewers.at(i)
       if (!seated || !hasBit(all, seat)) continue
       if (rule.hears?.(room, forRules, name, values, hasBit(hearers, seat)) === true) addBit(hearers, seat)
       else removeBit(hearers, seat)

@@ -17,8 +17,10 @@ const LINK_BYTES = 4
 const SEATS_PER_CACHE_LINE = 16
 
 export class ClientInterest {
+  /** 0 for the spectators of a room, who count as one viewer. */
   readonly seat: number
-  readonly forRules: object
+  /** The `viewer` of the rules' functions. */
+  readonly forRules: object | undefined
   readonly sent: VisibleSetHistory
   /** For each seat: since which tick the client has seen this player without a break. -1: the player is hidden now. */
   readonly since: Int32Array
@@ -36,7 +38,7 @@ export class ClientInterest {
   private paidAtMs = Number.NaN
 
   /** `watchedTicks`: for how long others may ask what this client was sent. */
-  constructor(setup: CompiledInterest, seat: number, forRules: object, watchedTicks = 0) {
+  constructor(setup: CompiledInterest, seat: number, forRules: object | undefined, watchedTicks = 0) {
     this.sent = new VisibleSetHistory(watchedTicks)
     this.bitsPerMs = setup.budgetBitsPerMs
     this.seat = seat

@@ -245,6 +245,8 @@ function checkRule({ game, rule, ground }: Declared, tables: readonly InterestTa
   if (grid === undefined || ground === undefined) return
   if (ground.x === game.up || ground.y === game.up)
     throw refuse(`.grid names the field "${game.up}", which is the game's height.`, 'Leave out `x` and `y`.')
+  if (typeof (grid.limitsSpectators ?? true) !== 'boolean')
+    throw refuse('.grid.limitsSpectators is not a boolean.', 'Set it to true or false.')
   positive(grid.radius, 'grid.radius', 0)
   positive(grid.leaveRadius, 'grid.leaveRadius', grid.radius)
   positive(grid.cell, 'grid.cell', grid.radius * MIN_CELL_SHARE)

@@ -2,7 +2,7 @@
  * Finds who sees one entity. It follows the same rules as `VisibleSetFinder`, but reads the world as it is at the moment of
  * the call, even within a step. So it also knows entities and players that no snapshot has yet.
  *
- * A set of viewers has one bit for each seat. Only `among` allocates memory.
+ * A set of viewers has one bit for each seat, and bit 0 for the spectators. Only `among` allocates memory.
  */
 import {
   type CompiledField,
@@ -28,11 +28,14 @@ const MAX_CENTRES_PER_TICK = 512
 
 export interface Onlooker {
   readonly seat: number
-  readonly forRules: object
+  readonly forRules: object | undefined
   /** False while `onJoin` has not accepted the player. */
   readonly hasSat: boolean
   readonly seated: boolean
 }
+
+/** All spectators of a room count as one viewer. */
+export const SPECTATORS: Onlooker = { seat: 0, forRules: undefined, hasSat: true, seated: true }
 
 export interface OnlookerSources {
   readonly history: SnapshotSource
@@ -48,12 +51,14 @@ export interface OnlookerSources {
 interface Centres {
   readonly points: Viewpoints
   tick: number
-  forRules: object
+  forRules: object | undefined
 }
 
 export class EntityViewers {
   /** How many integers a set of viewers takes. */
   readonly words: number
+  /** True if the room keeps a past for spectators, even while none watches. */
+  hasSpectators = false
   /** The x and y for `keepNearPoint`. As arguments, they would allocate memory. */
   readonly point = new Float64Array(2)
   private readonly setup: CompiledInterest
@@ -90,7 +95,18 @@ export class EntityViewers {
     this.ofParent = new Int32Array(this.words)
   }
 
-  /** Returns the players who see the entity. */
+  /** How many viewers `at` has. */
+  get count(): number {
+    return this.sources.players.length + (this.hasSpectators ? 1 : 0)
+  }
+
+  /** The players, and then the spectators. */
+  at(index: number): Onlooker {
+    const { players } = this.sources
+    return index < players.length ? (players[index] as Onlooker) : SPECTATORS
+  }
+
+  /** Returns those who see the entity. */
   among<P extends Pick<Onlooker, 'seat'>>(players: readonly P[], entity: View): readonly P[] {
     const seats = new Int32Array(this.words)
     for (const { seat } of players) addBit(seats, seat)
@@ -100,10 +116,9 @@ export class EntityViewers {
 
   /** Fills a set with all who get snapshots. `visible` is not asked about a player for whom `onJoin` is still spawning. */
   fillWithAll(seats: Int32Array): void {
-    const { players } = this.sources
     for (let word = 0; word < seats.length; word++) seats[word] = 0
-    for (let i = 0; i < players.length; i++) {
-      const { seat, seated, hasSat } = players[i] as Onlooker
+    for (let i = 0; i < this.count; i++) {
+      const { seat, seated, hasSat } = this.at(i)
       if (seated && hasSat) addBit(seats, seat)
     }
   }
@@ -137,7 +152,7 @@ export class EntityViewers {
   private judge(seats: Int32Array, index: number): void {
     const { ofParent, attachedFrom } = this
     const { rule, game } = this.setup
-    const { players, world } = this.sources
+    const { world } = this.sources
     const entity = this.line[index] as View
     const table = this.tableOf(entity)
     if (table.always) return ofParent.set(seats)
@@ -149,11 +164,12 @@ export class EntityViewers {
       this.reader.read(table, entity)
       this.measure(seats)
     }
-    for (let i = 0; i < players.length; i++) {
-      const player = players[i] as Onlooker
+    for (let i = 0; i < this.count; i++) {
+      const player = this.at(i)
       const { seat } = player
       if (!player.seated || !hasBit(seats, seat)) continue
-      const isOwn = owner === seat || (hasLinks && (attachedFrom[seat] ?? 0) <= index)
+      // The room's entities have the owner 0, but they are not the spectators'.
+      const isOwn = (seat !== 0 && owner === seat) || (hasLinks && (attachedFrom[seat] ?? 0) <= index)
       let sees = isOwn || teams?.together(world.ints, seat, owner) === true
       if (!sees && (isRoot ? rule.grid === undefined || this.isNear(player, table, id) : hasBit(ofParent, seat)))
         sees = rule.visible === undefined || rule.visible(this.sources.room(), player.forRules, entity) === true
@@ -209,14 +225,13 @@ export class EntityViewers {
   private measure(seats: Int32Array): void {
     const { nearest } = this
     const { rule, tables } = this.setup
-    const { players } = this.sources
     for (let seat = 0; seat < nearest.length; seat++) nearest[seat] = Number.POSITIVE_INFINITY
     if (rule.center === undefined) {
       for (let t = 0; t < tables.length; t++) if (tables[t]?.sees) this.measureFromOwned(tables[t] as InterestTable)
-      return
     }
-    for (let i = 0; i < players.length; i++) {
-      const player = players[i] as Onlooker
+    // Spectators own nothing to see around.
+    for (let i = rule.center === undefined ? this.sources.players.length : 0; i < this.count; i++) {
+      const player = this.at(i)
       if (!player.seated || !hasBit(seats, player.seat)) continue
       const points = this.centresOf(player)
       for (let n = 0; n < points.target.length; n++) points.target[n] = this.reader.box[n] ?? 0

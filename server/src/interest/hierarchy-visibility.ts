@@ -26,7 +26,8 @@ export function removeOrphans(
     const child = links.children[n] ?? 0
     const table = tables[typeOf[child] ?? 0]
     if (hasBit(seen, links.parents[child] ?? 0) || table?.always) continue
-    const isOfTeam = table?.teamColumns.length !== 0 && game.teams?.together(ints, seat, links.ownerAt(child))
+    const isOfTeam =
+      seat > 0 && table?.teamColumns.length !== 0 && game.teams?.together(ints, seat, links.ownerAt(child))
     if (!isOfTeam) removeBit(seen, child)
   }
 }

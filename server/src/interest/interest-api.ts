@@ -30,19 +30,17 @@ type ExtentSize<Name extends string> =
   | { readonly width: Name | number; readonly depth: Name | number; readonly height?: undefined }
 
 /**
- * Decides what each player sees of the world, and how many bytes that may take. Clients get no data of hidden entities.
+ * Decides what each player and the spectators see of the world, and how many bytes that may take. Clients get no data of hidden entities.
  * Players always see their own entities, and those of their teammates that have `teamOnly` fields.
  *
  * If a client sees none of another player's entities, it does not get that
  * player's buttons and directions, either.
  *
  * Some things cannot be hidden. Every client can find out who is in the room, and all attributes of the room and its
- * players. Entity ids are counted up, so gaps between them show how many hidden entities were created. If a player
- * creates an entity by pressing a button, each client that sees the entity can find out how often the player has
- * pressed that button.
+ * players.
  *
- * The functions below run within the tick, for each player and snapshot. They must be quick, and must not change the
- * game's state.
+ * The functions below run within the tick, for each viewer and snapshot. They must be quick, and can only read. All
+ * spectators count as one viewer, `undefined`. If a function throws for them, they do not get that entity or event.
  *
  * In development, the server warns if a predicted step needs a hidden entity (HIDDEN_READ), once in a room for each
  * type or private field. It examines up to four players in a tick, so it can miss a single read. It reports no hit,
@@ -144,7 +142,8 @@ export interface InterestOf<S extends Shape, Room, Player> {
    */
   priority?(room: Room, viewer: Player, entity: AnyView<S>): number
   /**
-   * Returns whether a player gets this event. `viewer` is undefined for spectators. Without this function, a player gets these events:
+   * Returns whether a player gets this event. `viewer` is undefined for spectators. Without this function, a viewer
+   * gets these events:
    * - its own events, and those of the steps of entities that it sees
    * - other events, such as those of the rules, if it sees an entity that they name
    * - if they name no entity: those without a position, and in a game without `visible` those within `radius`

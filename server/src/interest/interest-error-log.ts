@@ -3,6 +3,7 @@ import { failureLine } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { ThrownCall } from '../log/thrown-call.ts'
 import type { InterestErrors, InterestFunction } from './guard-interest.ts'
+import { SpectatorErrorLog } from './spectator-error-log.ts'
 
 /** Each error takes some µs. More than these in one tick would slow down the other rooms, so they fail this one. */
 const MAX_PER_TICK = 1_000
@@ -25,6 +26,7 @@ export interface InterestErrorOptions {
 }
 
 export class InterestErrorLog implements InterestErrors {
+  readonly ofSpectators: SpectatorErrorLog
   readonly #world: { readonly tick: number; readonly game: { readonly tickRate: number } }
   readonly #options: InterestErrorOptions
   readonly #loggedTicks = new Map<InterestFunction, number>()
@@ -32,6 +34,7 @@ export class InterestErrorLog implements InterestErrors {
   #countInTick = 0
 
   constructor(world: { readonly tick: number; readonly game: { tickRate: number } }, options: InterestErrorOptions) {
+    this.ofSpectators = new SpectatorErrorLog(world, options)
     this.#world = world
     this.#options = options
   }

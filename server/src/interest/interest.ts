@@ -66,6 +66,8 @@ export class Interest implements SeatViews {
   private readonly extrapolator: Extrapolator
   private readonly watchedTicks: number
   private readonly viewers: (ClientInterest | undefined)[]
+  /** It remembers no snapshot, so `leaveRadius` does not apply, and each shard finds the same for the same tick. */
+  private spectators: ClientInterest | undefined
   private readonly rewindCache: RewindCache
   /** `prefetch` stores what it has read here, so that the compiler does not remove the reads. */
   private readonly sink = new Int32Array(1)
@@ -147,6 +149,13 @@ export class Interest implements SeatViews {
     if (viewer === undefined) return false
     const at = (this.setup.tables[type]?.first ?? 0) + row
     return this.finder.sees(viewer, this.deadReckoning.mapFrom(viewer.sent.newest), at)
+  }
+
+  /** Finds the entities of the snapshot that has begun which spectators may see. The next search overwrites the result. */
+  findForSpectators(): Pick<VisibleSetFinder, 'place' | 'count'> {
+    this.spectators ??= new ClientInterest(this.setup, 0, undefined)
+    this.finder.find(this.spectators, undefined)
+    return this.finder
   }
 
   private start(tick: number, current: Int32Array): void {

@@ -1,6 +1,5 @@
 /** Copies what a client was sent into a crash file, and back. Lag compensation rewinds only to what the shooter had. */
 import { STAMP_INTS } from '@tickmesh/shared/internal'
-import type { ClientInterest } from './client-interest.ts'
 import type { Interest } from './interest.ts'
 
 /** One snapshot of one client. The lists are those of `VisibleSetHistory`. The last two are empty if it left nothing out. */
@@ -12,7 +11,7 @@ export interface SentView {
   readonly origins: readonly number[]
 }
 
-type Players = readonly Pick<ClientInterest, 'seat' | 'forRules'>[]
+type Players = readonly { readonly seat: number; readonly forRules: object }[]
 
 /** Returns the snapshots that each player's view stamp names, oldest first. */
 export function sentViewsOf(interest: Interest, players: Players, stamps: Int32Array): SentView[] {

@@ -316,7 +316,7 @@ export class UpdatePrioritizer {
     const { index, first, x, y, extent } = table
     let weight = 1
     if (rule.priority !== undefined && table.plan.type.grid === undefined) {
-      const said = rule.priority(finder.rulesRoom, viewer.forRules, finder.viewAt(index, place - first))
+      const said = rule.priority(finder.rulesRoom, viewer.forRules as object, finder.viewAt(index, place - first))
       if (said > 0) weight = said
     } else if (leaveRadius > 0 && ((x !== undefined && y !== undefined) || extent !== undefined)) {
       finder.measure(place)

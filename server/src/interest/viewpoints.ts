@@ -1,5 +1,6 @@
-/** The points around which one player sees, each with its radius, and how far other things are from them. */
+/** The points around which one viewer sees, each with its radius, and how far other things are from them. */
 
+import { phase } from '@tickmesh/shared/internal'
 import type { CompiledInterest } from './compiled-interest.ts'
 import { catchRejection } from './guard-interest.ts'
 import { ViewpointBvh } from './viewpoint-bvh.ts'
@@ -61,17 +62,35 @@ export class Viewpoints {
   }
 
   /** Replaces the viewpoints by those that the game's `center` function returns. If it throws, there are none. */
-  ask(room: object, player: object): void {
+  ask(room: object, viewer: object | undefined): void {
+    const { rule } = this.setup
+    if (viewer === undefined && rule.grid?.limitsSpectators === false) return this.seeEverywhere()
+    const errors = viewer === undefined ? this.setup.errors.ofSpectators : this.setup.errors
+    const { isInInterest } = phase
+    phase.isInInterest = true
     try {
-      this.take(this.setup.rule.center?.(room, player) as Given | readonly Given[])
+      const given = rule.center?.(room, viewer) as Given | readonly Given[]
+      catchRejection(errors, 'center', given)
+      this.take(given)
     } catch (error) {
+      phase.isInInterest = isInInterest
       this.clear()
-      this.setup.errors.threw('center', error)
+      errors.threw('center', error)
     }
+    phase.isInInterest = isInInterest
+  }
+
+  /** One viewpoint from which all distances are 0. An entity without a position is still near nothing. */
+  private seeEverywhere(): void {
+    this.clear()
+    this.x[0] = 0
+    this.y[0] = 0
+    this.radius[0] = Number.POSITIVE_INFINITY
+    this.scale[0] = 0
+    this.count = 1
   }
 
   private take(given: Given | readonly Given[]): void {
-    catchRejection(this.setup.errors, 'center', given)
     this.clear()
     if (!isList(given)) return this.add(given)
     if (given.length > MAX_CENTRES)

@@ -21,6 +21,13 @@ export interface EntityRows {
   readonly rows: Uint16Array
 }
 
+/** Spectators have seat 0, which is also the owner of the room's entities. But those are not theirs. */
+const NO_OWNER = -1
+
+function ownerOf({ seat }: ClientInterest): number {
+  return seat === 0 ? NO_OWNER : seat
+}
+
 export class VisibleSetFinder {
   /** The set of entities that the current client sees. */
   readonly seen: Int32Array
@@ -122,6 +129,7 @@ export class VisibleSetFinder {
   find(viewer: ClientInterest, map: Int32Array | undefined): void {
     const { seen, owned } = this
     const { grid, visible } = this.setup.rule
+    const owner = ownerOf(viewer)
     this.seenFor = viewer
     seen.set(this.anywhere)
     if (grid !== undefined) {
@@ -137,12 +145,12 @@ export class VisibleSetFinder {
     if (this.links !== undefined) {
       // Teammates come first, so that their children are added, and `visible` is asked about those.
       if (teams !== undefined) this.addTeam(viewer.seat, teams)
-      addHierarchies(this.links, viewer.seat, seen)
+      addHierarchies(this.links, owner, seen)
     }
     if (visible !== undefined) this.ask(viewer, this.allowedEarlier(viewer, map))
     if (teams !== undefined) this.addTeam(viewer.seat, teams)
-    if (this.links !== undefined) removeOrphans(this.links, this.setup, this.world.ints, viewer.seat, seen)
-    const end = owned.starts[viewer.seat + 1] ?? 0
+    if (this.links !== undefined) removeOrphans(this.links, this.setup, this.world.ints, owner, seen)
+    const end = owner === NO_OWNER ? 0 : (owned.starts[viewer.seat + 1] ?? 0)
     for (let n = owned.starts[viewer.seat] ?? 0; n < end; n++) addBit(seen, owned.items[n] ?? 0)
     this.count = listBits(seen, this.place)
   }
@@ -189,7 +197,7 @@ export class VisibleSetFinder {
 
   private findCentres(viewer: ClientInterest): void {
     this.centresFor = viewer
-    if (this.setup.rule.center === undefined) this.takeOwned(viewer.seat)
+    if (this.setup.rule.center === undefined && viewer.seat !== 0) this.takeOwned(viewer.seat)
     else this.centres.ask(this.room(), viewer.forRules)
     this.centres.index()
   }
@@ -255,7 +263,9 @@ export class VisibleSetFinder {
   }
 
   /** Removes the entities that the game's `visible` rule hides from this client, and those that are not `allowed`. */
-  private ask({ seat, forRules }: ClientInterest, allowed: Int32Array | undefined): void {
+  private ask(viewer: ClientInterest, allowed: Int32Array | undefined): void {
+    const { forRules } = viewer
+    const owner = ownerOf(viewer)
     const { seen, world, setup } = this
     const { rule, tables } = setup
     const room = this.room()
@@ -265,7 +275,7 @@ export class VisibleSetFinder {
       const count = world.ints[HEADER_COUNTS + index] ?? 0
       for (let row = 0; row < count; row++) {
         const at = table.first + row
-        if (!hasBit(seen, at) || world.ints[table.plan.owners + row] === seat) continue
+        if (!hasBit(seen, at) || world.ints[table.plan.owners + row] === owner) continue
         const isAllowed = allowed === undefined || hasBit(allowed, at)
         if (!isAllowed || rule.visible?.(room, forRules, this.viewAt(index, row)) !== true) removeBit(seen, at)
       }

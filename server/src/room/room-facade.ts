@@ -11,7 +11,7 @@ import {
   type Table,
   type View,
 } from '@tickmesh/shared/internal'
-import type { EntityViewers } from '../interest/entity-viewers.ts'
+import { type EntityViewers, SPECTATORS } from '../interest/entity-viewers.ts'
 import { ignoreRejection, isThenable } from '../log/catch-game-errors.ts'
 import { accountOf } from '../store/account.ts'
 import type { LeaderboardCache } from '../store/leaderboard-cache.ts'
@@ -277,8 +277,18 @@ export class RoomFacade {
     const { match, seats, hooks, onlookers } = this.#awake
     typeOfLive(match.sim.world, entity, 'room.sendToViewers')
     const seated = seats.players.filter((player) => player.seated)
-    const viewers = [...(onlookers?.among(seated, entity) ?? seated)]
-    this.#sendToAll(viewers, bytes, () => hooks.tap?.('to', `viewers of entity ${entity.id}`, message, values))
+    const tap = () => hooks.tap?.('to', `viewers of entity ${entity.id}`, message, values)
+    if (onlookers === undefined) return this.#sendToAll(seated, bytes, tap)
+    const seeing = onlookers.among(onlookers.hasSpectators ? [...seated, SPECTATORS] : seated, entity)
+    const viewers = seated.filter((player) => seeing.includes(player))
+    if (seeing.includes(SPECTATORS)) return this.#sendToAll(viewers, bytes, tap)
+    match.transaction.holdMessage(() => {
+      for (const player of viewers) {
+        this.#parts.changes.tell(player)
+        player.connection.sendMessage(bytes)
+      }
+      tap()
+    })
   }
 
   /** Spectators get the message, too. */

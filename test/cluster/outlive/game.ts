@@ -48,6 +48,6 @@ export function relayRules(effect: (effect: Effect) => void): Rules<Relay> {
       shot: (room, { seat, number }) => room.effect('shot', { seat, number }),
     },
     effects: { shot: effect },
-    interest: { grid: { x: 'x', y: 'y', radius: 500 } },
+    interest: { grid: { x: 'x', y: 'y', radius: 500, limitsSpectators: false } },
   }
 }

@@ -31,7 +31,7 @@ export function interest({ random, has, position, at, is3d }: Setting): Trait {
       },
     },
     rules: {
-      interest: { grid: { radius: has('crowd') ? 80 : random.int(8, 16), around: ['hero'] } },
+      interest: { grid: { radius: has('crowd') ? 80 : random.int(8, 16), around: ['hero'], limitsSpectators: false } },
       onCreate(room) {
         for (let n = 0; n < count; n++) room.spawn('midge', at((20 * n * cos(n)) / count, (20 * n * sin(n)) / count))
       },

@@ -31,7 +31,8 @@ export const rules = defineRules(game, {
   upgrade: { level: newestMap },
 
   // A player gets only what is a little more than a screen around its hero, and the heroes of its party.
-  interest: { grid: { radius: 19 * TILE, around: ['hero'] } },
+  // That only saves bandwidth, so spectators may see the whole map.
+  interest: { grid: { radius: 19 * TILE, around: ['hero'], limitsSpectators: false } },
 
   onCreate(room) {
     room.setLevel(mapFor(room))

@@ -1,6 +1,7 @@
 /**
  * The past of a room, for spectators and kill cams: its snapshots, and the events and held buttons of each
- * tick. It goes back a little further than the longest delay. The worlds are those of the room's history.
+ * tick. It goes back a little further than the longest delay. The worlds are those of the room's history, unless it
+ * gets only a part of them.
  *
  * It has its own copies of the lists, texts and grids, so it takes nothing from the limit of the match. If these
  * copies take too much memory, the past gets shorter.
@@ -10,6 +11,7 @@ import {
   type CompiledGame,
   EVENT_INDEX,
   EVENT_KEY,
+  type EventLog,
   HistoryWindow,
   type KeptTicks,
   PackedEventLog,
@@ -24,6 +26,11 @@ const MAX_BLOCK_BYTES = 256 * 1024 * 1024
 /** While the blocks take too much memory, each snapshot shortens the past by this share. */
 const CUT_SHARE = 1 / 32
 
+/** The part of the match that a buffer gets. It has only snapshot ticks, so it lacks the inputs of the ticks between. */
+export interface ShownPast extends SnapshotSource {
+  copyEvents(tick: number, to: EventLog): void
+}
+
 export class DelayBuffer {
   /** The held buttons and directions of all players in each tick. */
   readonly held: SnapshotSource
@@ -36,6 +43,7 @@ export class DelayBuffer {
   private readonly game: CompiledGame
   private readonly sim: Simulation
   private readonly history: WorldHistory
+  private readonly shown: ShownPast | undefined
   private readonly packed: PackedWorlds
   private readonly window: HistoryWindow
   private readonly everyTicks: number
@@ -48,7 +56,13 @@ export class DelayBuffer {
   private readonly copies: Int32Array
 
   /** With `everything`, it has a snapshot of each tick, and private lists and texts, too. */
-  constructor(sim: Simulation, history: WorldHistory, ticks: number, keeps: KeptTicks = 'snapshots') {
+  constructor(
+    sim: Simulation,
+    history: WorldHistory,
+    ticks: number,
+    keeps: KeptTicks = 'snapshots',
+    shown?: ShownPast,
+  ) {
     const { game } = sim
     this.everyTicks = keeps === 'everything' ? 1 : game.ticksPerSnapshot
     this.keepsSecrets = keeps === 'everything'
@@ -59,8 +73,9 @@ export class DelayBuffer {
     this.copies = new Int32Array(this.originals.length)
     this.ticks = ticks
     this.history = history
+    this.shown = shown
     // The room's history cannot grow once it has begun.
-    this.packed = history.newestTick < 0 ? history.packed : new PackedWorlds(game)
+    this.packed = shown === undefined && history.newestTick < 0 ? history.packed : new PackedWorlds(game)
     this.window = new HistoryWindow(this.packed, ticks, keeps, (tick, world) => this.readHandles(tick, world))
     this.held = this.window.held
     this.events = new PackedEventLog(game, ticks)
@@ -70,13 +85,20 @@ export class DelayBuffer {
   /** Adds the state after `tick`, which has just run, or which an idle period has left out. */
   keep(tick: number): void {
     const { history, packed, blocks } = this
-    if (packed !== history.packed || !history.hasPacked(tick))
-      packed.put(tick, history.find(tick) ?? this.sim.world.ints)
+    const isPacked = packed === history.packed && history.hasPacked(tick)
+    const needsBlocks = blocks !== undefined && tick % this.everyTicks === 0
+    const world = isPacked && !needsBlocks ? undefined : this.worldAt(tick)
+    if (!isPacked && world !== undefined) packed.put(tick, world)
     this.window.add(tick)
     this.keepEvents(tick)
-    if (blocks === undefined || tick % this.everyTicks !== 0) return
-    this.keepHandles(tick, this.copyBlocks(history.find(tick) ?? this.sim.world.ints))
+    if (!needsBlocks || world === undefined) return
+    this.keepHandles(tick, this.copyBlocks(world))
     this.ageBlocks(blocks, tick)
+  }
+
+  private worldAt(tick: number): Int32Array | undefined {
+    if (this.shown === undefined) return this.history.find(tick) ?? this.sim.world.ints
+    return tick % this.everyTicks === 0 ? this.shown.find(tick) : undefined
   }
 
   /** Call this in each tick in which spectators watch on, although the room has stopped. */
@@ -85,7 +107,9 @@ export class DelayBuffer {
   }
 
   /** Adds the world at the end of the match. Its tick may lie between two snapshots. */
-  keepLast(tick: number, world: Int32Array): void {
+  keepLast(tick: number): void {
+    const world = (this.shown ?? this.history).find(tick)
+    if (world === undefined) return
     this.last = { tick, world: world.slice() }
     this.copyBlocks(world)
     for (const { countAt, offset } of this.game.blocks?.columns ?? [])
@@ -154,6 +178,7 @@ export class DelayBuffer {
     const { events: from } = this.sim
     const { events: to } = this
     to.begin(tick)
+    if (this.shown !== undefined) return this.shown.copyEvents(tick, to)
     const count = from.count(tick)
     for (let n = 0; n < count; n++) {
       const at = from.at(tick, n)

@@ -1,5 +1,5 @@
 /** Keeps the spawns and despawns before each snapshot of the spectators, whose past lacks the ticks in between. */
-import { type BodyInput, LifetimeEncoder, type Lifetimes, type SnapshotSource } from '@tickmesh/shared/internal'
+import { type BodyInput, type HistoryLifetimes, LifetimeEncoder, type SnapshotSource } from '@tickmesh/shared/internal'
 import type { LifetimeLists } from '../../room/snapshots/player-lifetimes.ts'
 
 interface KeptList {
@@ -10,13 +10,15 @@ interface KeptList {
 
 export class DelayedLifetimes implements LifetimeLists {
   bytes: Uint8Array = new Uint8Array(0)
+  readonly #lifetimes: HistoryLifetimes
   readonly #encoder: LifetimeEncoder
   readonly #history: SnapshotSource
   readonly #everyTicks: number
   readonly #lists: (KeptList | undefined)[]
 
-  /** `history` is that of the match. The lists are kept for `ticks`. */
-  constructor(lifetimes: Lifetimes, history: SnapshotSource, ticks: number) {
+  /** `history` has what spectators see of the newest two snapshots. The lists are kept for `ticks`. */
+  constructor(lifetimes: HistoryLifetimes, history: SnapshotSource, ticks: number) {
+    this.#lifetimes = lifetimes
     this.#encoder = new LifetimeEncoder(lifetimes)
     this.#history = history
     this.#everyTicks = lifetimes.game.ticksPerSnapshot
@@ -29,6 +31,7 @@ export class DelayedLifetimes implements LifetimeLists {
     const before = this.#history.find(tick - this.#everyTicks)
     const current = this.#history.find(tick)
     if (before === undefined || current === undefined) return
+    this.#lifetimes.of(0)
     // Each spectator has its own baseline, so the list refers to none.
     encoder.begin(undefined, current, tick, this.#everyTicks)
     encoder.compare(before, current)

@@ -9,7 +9,7 @@ import type { SpectatorFeed } from './spectator-feed.ts'
 /** After a long wait for the standbys, spectators are shown at most this many ticks at once. */
 const MAX_SHOWN_TICKS = 64
 
-type Parts = Pick<CoreParts, 'match' | 'time' | 'players' | 'commit'>
+type Parts = Pick<CoreParts, 'match' | 'time' | 'players' | 'commit' | 'closePolicy'>
 
 export class SpectatorFeature implements RoomFeature {
   readonly #feed: SpectatorFeed
@@ -23,10 +23,18 @@ export class SpectatorFeature implements RoomFeature {
   }
 
   get busyBecause(): string | undefined {
-    return this.#feed.count > 0 ? 'a spectator watches' : undefined
+    if (this.#feed.count > 0) return 'a spectator watches'
+    // Spectators who come later see the idle period as the last snapshot before it.
+    const isBehind = this.#feed.view !== undefined && !this.#isSnapshot(this.#parts.match.tick)
+    return isBehind ? 'the next snapshot for spectators is due' : undefined
+  }
+
+  #isSnapshot(tick: number): boolean {
+    return tick % this.#feed.game.ticksPerSnapshot === 0
   }
 
   sealed(tick: number): void {
+    if (this.#isSnapshot(tick) || this.#parts.closePolicy.reason !== undefined) this.#feed.view?.look(tick)
     this.#feed.keep(tick)
   }
 
@@ -47,6 +55,7 @@ export class SpectatorFeature implements RoomFeature {
   }
 
   continued(tick: number): void {
+    this.#feed.view?.lookIfUnchanged(tick)
     this.#feed.continueAfter(tick, this.#parts.match.attributes.known, this.#parts.players)
     this.#shownTick = tick
   }
@@ -65,8 +74,7 @@ export class SpectatorFeature implements RoomFeature {
   }
 
   closing(reason: CloseReason): void {
-    const { history, tick } = this.#parts.match
-    this.#feed.roomEnds(reason, history.find(tick))
+    this.#feed.roomEnds(reason)
   }
 
   ended(how: 'closed' | 'abandoned', reason: CloseReason): void {

@@ -2,8 +2,7 @@
  * Shows a room's match to spectators, each with the delay that it has chosen. If the room ends or moves to another shard,
  * the feed plays on by itself until they have seen its last tick. By then, the next shard has as much past as they need.
  *
- * To a spectator, the delayed match looks like a live one, because the server shifts all times by the delay. The game's
- * server code does not know about spectators.
+ * To a spectator, the delayed match looks like a live one, because the server shifts all times by the delay.
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
@@ -39,6 +38,7 @@ import { DelayedBroadcastLog } from './delayed-broadcast-log.ts'
 import { DelayedLifetimes } from './delayed-lifetimes.ts'
 import { type FeedParts, type SpectatedRoom, Spectator } from './spectator.ts'
 import { checkDelay, type SpectatorLimits } from './spectator-limits.ts'
+import type { SpectatorView } from './spectator-view.ts'
 
 /** While the server is overloaded, spectators get only every 4th snapshot. */
 const OVERLOAD_DIVISOR = 4
@@ -72,6 +72,8 @@ export class SpectatorFeed {
   /** The message that names the room's next shard, if spectators can connect to it directly. */
   movedTo: Uint8Array | undefined
   readonly game: CompiledGame
+  /** Undefined without interest management: spectators then see the whole world. */
+  readonly view: SpectatorView | undefined
   private readonly replication: Replication
   private readonly parts: FeedParts
   private readonly options: RoomOptions
@@ -91,6 +93,7 @@ export class SpectatorFeed {
   private shownTick = 0
   private tickZeroMs = Number.NaN
   private finale: Finale | undefined
+  private hasAdmitted = false
 
   constructor(
     { sim, history, lifetimes, transaction }: Pick<Match, 'sim' | 'history' | 'lifetimes' | 'transaction'>,
@@ -99,9 +102,11 @@ export class SpectatorFeed {
     options: RoomOptions,
     limits: SpectatorLimits,
     onPlainType: MotionMismatchListener,
+    view: SpectatorView | undefined,
   ) {
     const { game } = sim
     this.game = game
+    this.view = view
     this.transaction = transaction
     this.notifier = notifier
     this.world = sim.world
@@ -109,8 +114,8 @@ export class SpectatorFeed {
     this.limits = limits
     this.maxDelayTicks = this.ticksOf(limits.maxDelayMs)
     const ticks = this.maxDelayTicks + Math.max(MAX_WINDOW_TICKS, TREND_TICKS) + 2 * game.ticksPerSnapshot
-    this.past = new DelayBuffer(sim, history, ticks)
-    this.lifetimes = new DelayedLifetimes(lifetimes, history, ticks)
+    this.past = new DelayBuffer(sim, history, ticks, 'snapshots', view)
+    this.lifetimes = new DelayedLifetimes(lifetimes, view ?? history, ticks)
     this.log = new DelayedBroadcastLog(game.roomAttributes)
     const { views } = notifier.changes
     if (views !== undefined) views.onSpectatorChange = (change) => this.log.addView(this.newestTick + 1, change)
@@ -197,7 +202,10 @@ export class SpectatorFeed {
       throw new NetError('ROOM_FULL', problem, 'Try again later, or raise `spectators.max` of the server.')
     }
     const delayTicks = this.ticksOf(delayMs)
-    const { clock, id } = this.options
+    const { clock, id, log } = this.options
+    const message = this.hasAdmitted ? undefined : this.view?.blindBecause
+    if (message !== undefined) log({ level: 'warn', event: 'hidden-from-spectators', message, room: id })
+    this.hasAdmitted = true
     const window = { oldestView: 0, oldestKept: 0 }
     const { game, transaction } = this
     const player = new ServerPlayer(game, 0, newcomer, link, { tick: 0, window, maxRewindMs: 0, clock, transaction })
@@ -257,10 +265,10 @@ export class SpectatorFeed {
     this.sendNow({ t: 'standby', urls: [] })
   }
 
-  /** If the room has failed or the server stops, spectators are disconnected at once. `world` is the state at the end. */
-  roomEnds(reason: CloseReason, world?: Int32Array): void {
+  /** If the room has failed or the server stops, spectators are disconnected at once. */
+  roomEnds(reason: CloseReason): void {
     if (reason.code === 'ROOM_CLOSED' && this.finale?.reason === undefined) {
-      if (world !== undefined) this.past.keepLast(this.newestTick, world)
+      this.past.keepLast(this.newestTick)
       this.playOut()
       // What the rules send between the last tick and the end belongs to the next tick.
       this.abandon(reason, this.newestTick + 1)

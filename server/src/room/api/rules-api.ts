@@ -403,8 +403,8 @@ export interface Room<S extends Shape = Shape> {
   ): void
   /**
    * Like `broadcast`, but only to the players who see this entity, such as a line of local chat. `rules.interest` decides,
-   * by where everything is at the moment of the call. Without `interest`, all players get the message. Spectators always
-   * do. The entity may have been spawned or despawned just before.
+   * by where everything is at the moment of the call. Without `interest`, all players get the message. Spectators get
+   * it after their delay, if they see the entity now. The entity may have been spawned or despawned just before.
    *
    * A disconnected player gets the message after reconnecting.
    */

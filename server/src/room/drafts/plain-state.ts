@@ -56,6 +56,11 @@ export class PlainState<V extends Version> implements WriteGate {
     return this.#drafts.root.proxy
   }
 
+  /** The same for code that only reads. It is frozen, and has no proxies, unless the running call has changed it. */
+  get current(): object {
+    return this.#isEditing ? this.draft : this.#latest.value
+  }
+
   get #drafts(): DraftTree {
     this.#tree ??= new DraftTree(this.#parts.name, this.#latest.value, this)
     return this.#tree

@@ -10,6 +10,7 @@ import {
   isCount,
   isObject,
   type PlainObject,
+  phase,
   SERVER_CONTROL_LIMITS,
   type UntypedDowngrade,
   UpgradeRefusal,
@@ -132,9 +133,9 @@ export class PrivateState implements StateOwner {
     return this.#drafts.committed.value
   }
 
-  /** What the rules read and change. */
+  /** What the rules read and change. The functions of `interest` read it for each viewer and entity, so they get no proxy. */
   get draft(): object {
-    return this.#drafts.draft
+    return phase.isInInterest ? this.#drafts.current : this.#drafts.draft
   }
 
   get revision(): number {

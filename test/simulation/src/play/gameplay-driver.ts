@@ -94,8 +94,7 @@ export class GameplayDriver implements GameplayApi, PlayerGround {
     for (const [index, account] of [...accounts, ...(this.has('spectators') ? ['spectator'] : [])].entries()) {
       const player = new SimPlayer(this, index, account, homes[Math.floor(index / 2) % homes.length] ?? '')
       this.stage.players.push(player)
-      // Spectators see what interest hides.
-      const isOutsider = player.isSpectator ? !this.has('interest') : teamOf(index) !== 1
+      const isOutsider = player.isSpectator || teamOf(index) !== 1
       if (isOutsider) this.stage.twin.outsiders.set(player.place, account)
     }
   }

@@ -166,11 +166,15 @@ function buggyRules(
       interest: {
         always: ['totem'],
         // A function that throws about the ghost must not show it.
-        visible: (room, _viewer, { type }) =>
-          inInterest(room, type === 'ghost' ? room.tick % 2 === 0 : type === 'hero' && isBlind(room)) ??
-          type !== 'ghost',
+        visible(room, viewer, { type }) {
+          // A throw for spectators is no failure of the room, so `failures` does not expect one.
+          if (viewer === undefined && type === 'ghost') throw new TypeError('the viewer has no seat')
+          const isBuggy = type === 'ghost' ? room.tick % 2 === 0 : type === 'hero' && isBlind(room)
+          return inInterest(room, viewer !== undefined && isBuggy) ?? type !== 'ghost'
+        },
         priority: (room) => inInterest(room, isBlind(room)) ?? 1,
-        hears: (room, viewer, _name, fields) => inInterest(room, fields.seat !== viewer?.seat && isBlind(room)) ?? true,
+        hears: (room, viewer, _name, fields) =>
+          inInterest(room, viewer !== undefined && fields.seat !== viewer.seat && isBlind(room)) ?? true,
       },
     }),
   }

@@ -1,8 +1,8 @@
-/** Players see what is near, and never a ghost. A page must have just the entities that it may see. */
+/** Players see what is near, spectators see at any distance, and none sees a ghost. A page must have just the entities that it may see. */
 import type { MakeFeature } from '../feature.ts'
 import { teamOf } from '../schema.ts'
 
-const GRID = { around: ['hero'], radius: 250, leaveRadius: 300 } as const
+const GRID = { around: ['hero'], radius: 250, leaveRadius: 300, limitsSpectators: false } as const
 
 export const interest: MakeFeature = (stage) => ({
   rules: () => ({
@@ -14,11 +14,11 @@ export const interest: MakeFeature = (stage) => ({
       },
     },
   }),
-  checkWorld: ({ ghost }, page) => (page?.isSpectator === false && ghost.count > 0 ? ['it sees the ghost'] : []),
+  checkWorld: ({ ghost }, page) => (page !== undefined && ghost.count > 0 ? ['it sees the ghost'] : []),
   project(row, { room, isSpectator, index, build }, { hero }) {
     const own = hero.ownedBy(room.seat)
-    if (isSpectator || own === undefined) return
     if (row.type === 'ghost') row.shown = 'no'
+    if (isSpectator || own === undefined) return
     if (row.type !== 'hero') return
     const sharesPlans = stage.has('secrets') && stage.has('teams') && build.hasPlans === true
     if (sharesPlans && teamOf(Number(row.index)) === teamOf(index)) return
