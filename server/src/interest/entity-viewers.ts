@@ -213,10 +213,10 @@ export class EntityViewers {
       for (let row = 0, { count } = table; row < count; row++) {
         if (game.attachments?.parentIdAt(table.type, ints, row) !== id || !table.livesAt(row)) continue
         const child = table.viewAt(row)
-        if (child === line[this.lineLength - 1]) continue
         const from = index > 0 && child === line[index - 1] ? index - 1 : index
         if (child.owner !== 0) attachedFrom[child.owner] = Math.min(attachedFrom[child.owner] ?? 0, from)
-        this.markAttached(child.id, from)
+        // The root is a child only in a cycle.
+        if (child !== line[this.lineLength - 1]) this.markAttached(child.id, from)
       }
     }
   }
