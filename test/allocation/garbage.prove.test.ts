@@ -45,6 +45,11 @@ test('rigid bodies that can touch nothing allocate nothing', () => {
   expect(measureScript<number>(new URL('./lone-garbage-process.ts', import.meta.url))).toBeLessThan(8)
 })
 
+test('steps that draw secret random numbers allocate nothing', () => {
+  // One boxed number takes 16 bytes.
+  expect(measureScript<number>(new URL('./secrets-garbage-process.ts', import.meta.url))).toBeLessThan(6)
+})
+
 test('walks and rays in a mesh allocate nothing', () => {
   // One boxed number takes 16 bytes.
   expect(measureScript<number>(new URL('./walk-garbage-process.ts', import.meta.url))).toBeLessThan(8)

@@ -384,8 +384,13 @@ export class SimulationContext {
     return hashRandom(this.#live.seed, tick, this.entityId, first + this.draws++)
   }
 
-  /** As in `random`, a late press does not get the numbers of the guessed tick, which its player may have seen. */
+  /** Stays small enough to be inlined, so that its result is not boxed. */
   secretRandom(): number {
+    return (this.#secretBits() >>> 0) / 2 ** 32
+  }
+
+  /** As in `random`, a late press does not get the numbers of the guessed tick, which its player may have seen. */
+  #secretBits(): number {
     const { secrets } = this.#options
     if (secrets === undefined)
       throw usageError(
@@ -398,7 +403,7 @@ export class SimulationContext {
       )
     this.unsteady = DRAWS
     const index = this.#inputs.hasPress(this.seat) ? ~this.secretDraws++ : this.secretDraws++
-    return (secrets.draw(this.#eventTick, this.#tick, this.entityId, index) >>> 0) / 2 ** 32
+    return secrets.draw(this.#eventTick, this.#tick, this.entityId, index)
   }
 }
 

@@ -81,7 +81,7 @@ function begin(room: Room, runner: Runner) {
   const { ground } = room.world
   clearLand(room, runner.owner)
   // Players begin in the middle half, so that they meet soon.
-  const somewhere = () => Math.floor(SIZE / 4 + (room.random() * SIZE) / 2)
+  const somewhere = () => room.randomInt(Math.floor(SIZE / 4), Math.floor((3 * SIZE) / 4))
   let home = { x: 0, y: 0 }
   for (let tries = 0, taken = 1; tries < 20 && taken > 0; tries++) {
     home = { x: somewhere(), y: somewhere() }

@@ -113,7 +113,7 @@ function playBomb(room: Room, stage: Stage): void {
   const animals = [...room.world.animal]
   const holder = animals.find(({ id }) => id === stage.bomb)
   if (holder === undefined) {
-    stage.bomb = animals[Math.floor(room.random() * animals.length)]?.id ?? NO_ENTITY
+    stage.bomb = animals.length > 0 ? room.pick(animals).id : NO_ENTITY
     stage.fuse = 2.5 + 2 * room.random()
   } else if (stage.fuse === 0) {
     room.emit('boom', { x: holder.x, y: holder.y })

@@ -39,7 +39,7 @@ export function strike(room: Room, blow: Blow): void {
   const monster = room.world.monster.get(blow.monster)
   if (!hero || !monster) return
   const { id, x, y, kind, home } = monster
-  const damage = attackOf(hero) + Math.floor(room.random() * 3)
+  const damage = attackOf(hero) + room.randomInt(0, 2)
   monster.health = Math.max(0, monster.health - damage)
   room.emit('hurt', { x, y, victim: id, damage })
   if (monster.health > 0) return

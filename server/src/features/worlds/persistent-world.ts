@@ -205,7 +205,7 @@ export class PersistentWorld implements SaveSessionWorld {
     // The last save replaces the one before it.
     this.#packing?.cancel()
     this.#packer ??= new KeyframeEncoder(sim)
-    // A woken room draws new seeds, so the database need not know the secret seed.
+    // The formats of a saved world have a secret seed, which no room uses.
     const head = { ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 }
     const journal = this.#packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
     return this.#packed(sim.world.tick, head, journal)

@@ -42,7 +42,7 @@ function refuseNonArray(name: string, items: unknown): void {
   throw new NetError('BAD_ARGUMENT', `${name} needs an array, but got ${describe(items)}.`, remedy)
 }
 
-/** Leaves out the contents, which may be secret: a request's error can reach its player. */
+/** Leaves out the contents, which may be secret. */
 function describe(value: unknown): string {
   if (typeof value === 'number' || value === undefined || value === null) return String(value)
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`
