@@ -20,6 +20,7 @@ import { RoomReplica } from '../room/backup/room-replica.ts'
 import { packToClient } from '../room/connection/player-connection.ts'
 import { EffectDispatcher } from '../room/effects/effect-dispatcher.ts'
 import { restoreToEnd } from '../room/lifecycle/restore-to-end.ts'
+import { hex } from '../room/state/match-id.ts'
 import { RoomKey } from '../room/match/room-key.ts'
 import type { RoomOptions } from '../room/match/room-options.ts'
 import type { Keyframe, StandbyStream } from '../room/match/standby-stream.ts'
@@ -227,7 +228,8 @@ export class RoomRunner {
     }
     if (this.loop.headroom.shortage(need) !== undefined) throw parts.noMemory()
     this.loop.headroom.memory?.opening()
-    const begins = { publicSeed: hash32(entropy(), entropy(), 0, 0) | 0 }
+    const nonce = hex(this.keyEntropy()) + hex(this.keyEntropy())
+    const begins = { publicSeed: hash32(entropy(), entropy(), 0, 0) | 0, nonce }
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
@@ -276,7 +278,7 @@ export class RoomRunner {
   private makeRoom(
     id: string,
     { game, rules, codecs }: HostedGame,
-    begins: Pick<RoomOptions, 'publicSeed' | 'clusterOffsetMs'>,
+    begins: Pick<RoomOptions, 'publicSeed' | 'nonce' | 'clusterOffsetMs'>,
     cluster: RoomPlace | undefined,
     schedule: (room: TickedRoom, batchTicks: number) => TickHandle,
   ): ServerRoom {
@@ -387,11 +389,11 @@ export class RoomRunner {
     const time = { clusterMs: clusterMs?.() ?? nowMs, nowMs, isPlanned: pendingInputs !== undefined }
     if (!time.isPlanned) replica.skipRest(time.clusterMs)
     const clusterOffsetMs = roomOffsetMs(replica, time)
-    const { publicSeed } = replica.head
+    const { publicSeed, nonce } = replica.head
     const { tick, book } = replica.match
     const timeline = { tickZeroMs: book.epochMs - clusterOffsetMs, nextTick: tick + 1 }
     const hosted = this.parts.games.need(replica.match.sim.game.id)
-    const room = this.makeRoom(id, hosted, { publicSeed, clusterOffsetMs }, cluster, (made, batchTicks) =>
+    const room = this.makeRoom(id, hosted, { publicSeed, nonce, clusterOffsetMs }, cluster, (made, batchTicks) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline, batchTicks),
     )
     room.restore(replica, pendingInputs)
@@ -408,12 +410,12 @@ export class RoomRunner {
   }
 
   private closeUnregistered(id: string, replica: RoomReplica) {
-    const { publicSeed, created } = replica.head
+    const { publicSeed, nonce, created } = replica.head
     const hosted = this.parts.games.need(replica.game.id)
     const timeline = { tickZeroMs: replica.match.book.epochMs, nextTick: replica.tick + 1 }
     // Nothing may reach a new match with this id.
     const place = { standby: UNCOPIED.standby, created, adoptedTimers: new Map(), onEffectsDone() {} }
-    const room = this.makeRoom(id, hosted, { publicSeed, clusterOffsetMs: 0 }, place, (made) =>
+    const room = this.makeRoom(id, hosted, { publicSeed, nonce, clusterOffsetMs: 0 }, place, (made) =>
       this.loop.addPaused(made, hosted.game.tickRate, timeline),
     )
     room.restore(replica)

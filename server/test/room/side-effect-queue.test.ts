@@ -46,9 +46,10 @@ describe('an effect', () => {
     ])
     hold(said)
     const seed = (core.match.seeds.publicSeed >>> 0).toString(16).padStart(8, '0')
-    expect(done).toEqual([{ id: `main/${seed}/${said}/0`, room: 'main', data: { points: 5 } }])
+    const id = expect.stringMatching(`^main/${seed}/${said}/0-\\w{16}$`)
+    expect(done).toEqual([{ id, room: 'main', data: { points: 5 } }])
     tick()
-    expect(stream.notes(stream.records.length - 1)).toEqual([['effect-done', `main/${seed}/${said}/0`]])
+    expect(stream.notes(stream.records.length - 1)).toEqual([['effect-done', done[0]?.id]])
     tick(100)
     hold()
     expect(done).toHaveLength(1)
@@ -116,13 +117,15 @@ describe('an effect', () => {
       server.run(100)
       await Promise.resolve()
     }
-    expect([tries, ended]).toEqual([2, []])
+    // The delays depend on the effect's id.
+    const failures = tries
+    expect([failures > 1, ended]).toEqual([true, []])
     works = true
     for (let n = 0; n < 40; n++) {
       server.run(100)
       await Promise.resolve()
     }
-    expect([tries, ended]).toEqual([3, ['main']])
+    expect([tries, ended]).toEqual([failures + 1, ['main']])
   })
 
   it.each([

@@ -38,7 +38,12 @@ export function endWithoutWorld(unread: UnreadCopy, options: EndingOptions) {
     const message = `the match goes back to its last save, because ${problem?.replace(/\.$/, '')}.`
     log({ level: 'error', event: 'match-not-saved', message, room: id })
   }
-  const effects = new SideEffectQueue(rules, { ...options, game: head?.game, publicSeed: head?.publicSeed ?? 0 })
+  const effects = new SideEffectQueue(rules, {
+    ...options,
+    game: head?.game,
+    publicSeed: head?.publicSeed ?? 0,
+    nonce: head?.nonce,
+  })
   const pending = stateTables.of(EFFECTS)
   // An operator decides about a parked effect, so no tick has to be saved for it.
   function park(effect: PendingEffect, parkedBecause: ParkReason): void {

@@ -41,6 +41,8 @@ export interface StandbyHead {
   /** Replays the ticks of journals with inputs. It is 0 in a saved world, and today's other heads lack it. */
   readonly secretSeed?: number
   readonly publicSeed: number
+  /** As in `RoomOptions`. */
+  readonly nonce?: string
   /** Plain data from the client that created the room in the lobby. */
   readonly created: PlainObject
   /** What another version of the game needs to read the copy. Standbys do not get it. Read it with `descriptionIn`. */
@@ -87,6 +89,7 @@ export function headOf(
     worldInts: game.worldInts,
     historyTicks: use === 'for-upgrade' ? 1 : history.capacity,
     ...seeds,
+    ...(options.nonce !== undefined && { nonce: options.nonce }),
     stepRules: STEP_RULES,
     ...revisionNote(sim.world),
     created: (options.created ?? {}) as StandbyHead['created'],
@@ -135,6 +138,7 @@ const readHead = readerOf(
     historyTicks: COUNT,
     secretSeed: optional(WORD),
     publicSeed: WORD,
+    nonce: optional(NAME),
     created: is(isPlainObject),
     // The game's own version needs no description, so an unreadable description only counts as missing.
     definition: readerOf(GAME_DESCRIPTION),

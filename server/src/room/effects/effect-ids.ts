@@ -13,6 +13,7 @@ export const END_OF_MATCH: Occasion = { player: '', seat: 0, firstTick: 0 }
 
 export class EffectIds {
   readonly #prefix: string
+  readonly #suffix: string
   #tick = -1
   #count = 0
   /** The ids in the copy from which the room has resumed. Its ticks may have started effects for the next one. */
@@ -21,7 +22,8 @@ export class EffectIds {
   /** Counts each effect name separately, so that a payout's id does not depend on which other effects its hook starts. */
   readonly #countOf = new Map<string, number>()
 
-  constructor(room: string, seed: number) {
+  constructor(room: string, seed: number, nonce?: string) {
+    this.#suffix = nonce === undefined ? '' : `-${nonce}`
     this.#prefix = matchIdOf(room, seed)
   }
 
@@ -40,7 +42,7 @@ export class EffectIds {
     // The copy lacks the effects of its tick that are done, so their numbers are unknown.
     const mark = isOfCopy ? 'e' : ''
     for (;;) {
-      const id = `${this.#prefix}/${tick}/${mark}${this.#count++}`
+      const id = `${this.#prefix}/${tick}/${mark}${this.#count++}${this.#suffix}`
       if (!this.#inherited.has(id)) return id
     }
   }
@@ -56,6 +58,6 @@ export class EffectIds {
       return `${prefix}/${hex(hashText(answer))}/a-${hex(hashText(`${name} ${answer}`))}-${count}`
     }
     const { player, seat, firstTick } = occasion
-    return `${this.#prefix}/${firstTick}/${seat}-${hex(hashText(`${player} ${name}`))}-${count}`
+    return `${this.#prefix}/${firstTick}/${seat}-${hex(hashText(`${player} ${name}`))}-${count}${this.#suffix}`
   }
 }

@@ -37,7 +37,7 @@ const UNSURE_HEIRS: readonly Heir[] = [undefined, 'outbox', 'standbys']
  */
 export type TableChange = { readonly is: 'added'; readonly id: string } | { readonly is: 'dropped' | 'due' | 'emptied' }
 
-export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'log' | 'timer'> {
+export interface EffectsOptions extends Pick<RoomOptions, 'id' | 'publicSeed' | 'nonce' | 'log' | 'timer'> {
   /** The id of the room's game, for the outbox. */
   readonly game?: string | undefined
   /** The server's dispatcher. */
@@ -103,11 +103,11 @@ export class SideEffectQueue implements StateOwner {
   /** The time that `run` has got, until it returns. */
   private runMs: number | undefined
 
-  constructor(rules: EffectFunctions = {}, { effectKeys, id, game, publicSeed, log, timer }: EffectsOptions) {
+  constructor(rules: EffectFunctions = {}, { effectKeys, id, game, publicSeed, nonce, log, timer }: EffectsOptions) {
     this.rules = rules
     // Effects outlive their room. The other options would keep it in memory.
     this.options = { id, game, publicSeed, log, timer }
-    this.ids = new EffectIds(id, publicSeed)
+    this.ids = new EffectIds(id, publicSeed, nonce)
     this.dispatcher = effectKeys ?? new EffectDispatcher()
   }
 

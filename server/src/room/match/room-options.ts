@@ -12,6 +12,11 @@ export interface RoomOptions {
   readonly id: string
   /** Seed of the random numbers that clients can predict. The server sends it to them. */
   readonly publicSeed: number
+  /**
+   * 64 random bits in the ids of the match's effects. Two of 77,000 matches in one room probably share a seed. A match that
+   * 0.9.0 or earlier has stored lacks it, and so keeps its ids.
+   */
+  readonly nonce?: string | undefined
   /** The source of all that clients must not be able to predict. A match that resumes gets a new one. */
   readonly key: RoomKey
   readonly development: boolean
