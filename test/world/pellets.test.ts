@@ -249,7 +249,8 @@ describe('a field of pellets', LONG, () => {
   const fieldRules = (game, more) =>
     defineRules(game, {
       onCreate(room) {
-        for (let n = 0; n < PELLETS; n++) room.spawn('food', { x: 200 * room.random(), y: 200 * room.random() })
+        const layout = new SeededRandom(1_623_921_383)
+        for (let n = 0; n < PELLETS; n++) room.spawn('food', { x: 200 * layout.next(), y: 200 * layout.next() })
       },
       onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, x: 40 * seat, y: 100 }),
       ...more,
