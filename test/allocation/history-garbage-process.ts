@@ -12,6 +12,7 @@ import {
   press,
   stateOf,
   textField,
+  type Viewer,
   watchable,
 } from '@tickmesh/shared'
 import { ServerRoom } from './server-room.ts'
@@ -43,9 +44,12 @@ const game = defineGame({
   },
 })
 
-const state = defineState({ initial: () => ({ ghosts: [2], roles: { 1: 'seer' } }) })
-const visible = (room, viewer, { owner }) =>
-  !room.state.ghosts.includes(owner) || room.state.roles[viewer?.seat ?? 0] === 'seer'
+const initial = () => ({ ghosts: [2], seers: { 1: true } as Record<number, boolean> })
+const state = defineState({ initial })
+const visible = (room: { state: unknown }, viewer: Viewer | undefined, { owner }: { owner: number }) => {
+  const { ghosts, seers } = room.state as ReturnType<typeof initial>
+  return !ghosts.includes(owner) || seers[viewer?.seat ?? 0] === true
+}
 const rules = hasInterest ? { state, interest: { visible } } : {}
 const room = new ServerRoom(game, PLAYERS, 5, 1, rules, { spectators: {} }, { roundTripMs: (player) => 60 * player })
 warmUp(room, 15_000)

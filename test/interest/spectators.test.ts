@@ -1,4 +1,6 @@
 /** Spectators are a viewer like any other: they get only what the functions of `interest` allow for `undefined`. */
+import type { Interest, Room, Rules } from '@tickmesh/server'
+import type { Link, ShapeOf } from '@tickmesh/shared/internal'
 import {
   axis2,
   bool,
@@ -11,6 +13,7 @@ import {
   list,
   parentRef,
   stateOf,
+  type ViewOf,
 } from 'tickmesh'
 import { testMatch, testSecret } from 'tickmesh/testing'
 import { Lab } from 'tickmesh/testing/advanced'
@@ -32,7 +35,7 @@ const game = defineGame({
   entities: {
     hero: {
       fields: { ...place, isCloaked: bool(), trail: list(int(0, 9), 8) },
-      step(hero, { move }) {
+      motion(hero, { move }) {
         hero.x = Math.min(1000, Math.max(0, hero.x + Math.round(move.x)))
       },
     },
@@ -43,21 +46,33 @@ const game = defineGame({
   },
 })
 
-const rulesWith = (interest) =>
-  defineRules(game, { state, interest, onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }) })
-const hidesSecrets = (room, viewer, { type, owner, isCloaked }) =>
-  type !== 'trap' && !isCloaked && (!room.state.ghosts.includes(owner) || room.state.ghosts.includes(viewer?.seat))
-const GRID = { radius: 100, around: ['hero'] }
+type Manor = ShapeOf<typeof game>
+type Visible = NonNullable<Interest<Manor>['visible']>
+type Hears = NonNullable<Interest<Manor>['hears']>
 
-async function manor(interest, delayMs = 0) {
+function found<T>(value: T | undefined): T {
+  if (value === undefined) throw new Error('it is undefined')
+  return value
+}
+
+const rulesWith = (interest: Interest<Manor>): Rules<Manor> =>
+  defineRules(game, { state, interest, onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }) })
+const hidesSecrets: Visible = ({ state: { ghosts } }, viewer, entity) => {
+  if (entity.type === 'trap' || (entity.type === 'hero' && entity.isCloaked)) return false
+  return !ghosts.includes(entity.owner) || (viewer !== undefined && ghosts.includes(viewer.seat))
+}
+const GRID = { radius: 100, around: ['hero'] } as const
+const TYPES = ['hero', 'trap', 'lamp', 'card', 'bell'] as const
+
+async function manor(interest: Interest<Manor>, delayMs = 0) {
   const match = testMatch(game, rulesWith(interest), { server: { spectators: {} } })
   const ann = await match.join()
   const spectator = await match.spectate({ delayMs })
-  const act = async (change, ms = 600) => {
-    match.room.call(() => change(match.room, match.room.world.hero.at(0)))
+  const act = async (change: (room: Room<Manor>, hero: ViewOf<Manor, 'hero'>) => unknown, ms = 600) => {
+    match.room.call(() => change(match.room, found(match.room.world.hero.at(0))))
     await match.run(ms)
   }
-  const seen = () => ['hero', 'trap', 'lamp', 'card', 'bell'].flatMap((type) => spectator.state(type).map(() => type))
+  const seen = () => TYPES.flatMap((type) => spectator.state(type).map(() => type))
   return { match, ann, spectator, act, seen }
 }
 
@@ -73,12 +88,12 @@ describe('a spectator', () => {
       hero.trail.push(4)
     })
     expect(seen()).toEqual(['hero', 'lamp'])
-    expect(spectator.state('hero')[0].trail).toEqual([4])
+    expect(spectator.state('hero')[0]?.trail).toEqual([4])
     await act((_room, hero) => (hero.isCloaked = true))
     expect([seen(), spectator.room.stats.checkFailures]).toEqual([[], 0])
   })
 
-  it.each([
+  it.each<[string, Interest<Manor>, string[], number[]]>([
     ['`grid` alone', { grid: { ...GRID, limitsSpectators: true } }, [], [0, 0]],
     ['`grid` and a `visible`', { grid: { ...GRID, limitsSpectators: true }, visible: () => true }, [], [0, 0]],
     ['`center`', { grid: { radius: 100 }, center: () => ({ x: FAR, y: 0 }) }, ['trap'], [0, 2]],
@@ -87,7 +102,7 @@ describe('a spectator', () => {
   ])('sees as far as the rules say, with %s', async (_name, interest, types, cells) => {
     const { spectator, act, seen } = await manor({ ...interest, always: ['bell'] })
     await act((room) => {
-      for (const type of ['trap', 'bell']) room.spawn(type, { x: FAR })
+      for (const type of ['trap', 'bell'] as const) room.spawn(type, { x: FAR })
       room.spawn('card')
       room.world.floor.set(0, 0, 1)
       room.world.floor.set(FAR, 0, 2)
@@ -105,7 +120,8 @@ describe('a spectator', () => {
   })
 
   it('gets the events and messages of what it sees, and `hears` has the last word', async () => {
-    const hears = (_room, viewer, event, _fields, isSeen) => isSeen && (event !== 'thunder' || viewer !== undefined)
+    const hears: Hears = (_room, viewer, event, _fields, isSeen) =>
+      isSeen && (event !== 'thunder' || viewer !== undefined)
     const { ann, spectator, act } = await manor({ visible: hidesSecrets, hears })
     await act((room, hero) => {
       room.emit('thunder')
@@ -114,7 +130,11 @@ describe('a spectator', () => {
         room.sendToViewers(entity, 'said', { word })
       }
     })
-    const got = (client) => [client.events('thunder').length, client.events('rang').length, client.messages('said')]
+    const got = (client: typeof spectator) => [
+      client.events('thunder').length,
+      client.events('rang').length,
+      client.messages('said'),
+    ]
     expect(got(ann)).toEqual([1, 2, [{ word: 0 }, { word: 1 }]])
     expect(got(spectator)).toEqual([0, 1, [{ word: 0 }]])
   })
@@ -150,7 +170,7 @@ describe('a spectator', () => {
       }, 0)
       await match.until(() => !spectator.room.open)
       const { hero, trap } = spectator.room.debug.server
-      expect([hero.at(0).x, trap.count]).toEqual([77, 0])
+      expect([hero.at(0)?.x, trap.count]).toEqual([77, 0])
     }
   })
 
@@ -167,7 +187,7 @@ describe('a spectator', () => {
         await match.run(200)
         bob.hold({ move: { x: secret, y: 0 } })
         room.call(() => {
-          const ghost = room.world.hero.ownedBy(bob.seat)
+          const ghost = found(room.world.hero.ownedBy(bob.seat))
           if (secret === 0) return
           ghost.trail.push(3)
           room.emit('rang', { at: ghost.id })
@@ -180,7 +200,7 @@ describe('a spectator', () => {
   })
 
   it('never gets a hidden entity through a migration and a failover', LONG, async () => {
-    const rules = { ...rulesWith({ visible: hidesSecrets }), onCreate: (room) => void room.spawn('trap') }
+    const rules = { ...rulesWith({ visible: hidesSecrets }), onCreate: (room: Room<Manor>) => void room.spawn('trap') }
     const cluster = new SpectatedCluster(game, Array(3).fill({ game, rules }))
     await cluster.join({ sample: () => ({ move: { x: 1, y: 0 } }) })
     const spectator = await cluster.watch(500)
@@ -189,20 +209,21 @@ describe('a spectator', () => {
     await cluster.run(1_000)
     counts.clear()
     for (const fault of [() => cluster.move(), () => cluster.kill(cluster.owner)]) {
-      const { x } = spectator.debug.server.hero.at(0)
+      const { x } = found(spectator.debug.server.hero.at(0))
       await fault()
       await cluster.run(4_000)
-      expect(spectator.debug.server.hero.at(0).x).toBeGreaterThan(x + 60)
+      expect(spectator.debug.server.hero.at(0)?.x).toBeGreaterThan(x + 60)
     }
     expect([[...counts], spectator.stats.checkFailures]).toEqual([['1 hero, 0 traps'], 0])
   })
 })
 
 describe('a function that throws for spectators', () => {
-  async function play(interest, traps: number) {
+  async function play(interest: Interest<Manor>, traps: number) {
     const lines: string[] = []
-    const onCreate = (room) => void Array.from({ length: traps }, () => room.spawn('trap'))
-    const log = ({ level, message }) => void (level !== 'info' && lines.push(`${level} ${message}`))
+    const onCreate = (room: Room<Manor>) => void Array.from({ length: traps }, () => room.spawn('trap'))
+    const log = ({ level, message }: { level: string; message: string }) =>
+      void (level !== 'info' && lines.push(`${level} ${message}`))
     const lab = new Lab({ game, rules: { ...rulesWith(interest), onCreate }, seed: 1, spectators: {}, log })
     const join = (more = {}) => lab.join({ path: { rttMs: 20 }, displayHz: 0, ...more })
     const [player, spectator] = [await join(), await join({ spectateMs: 0 })]
@@ -213,10 +234,10 @@ describe('a function that throws for spectators', () => {
 
   it('hides only that entity, logs one line, and is seldom asked again', async () => {
     let throws = 0
-    function visible(_room, viewer, { type, owner }) {
+    const visible: Visible = (_room, viewer, { type, owner }) => {
       if (type !== 'trap') return true
       if (viewer === undefined) throws++
-      return owner === viewer.seat
+      return owner === found(viewer).seat
     }
     // So many throws for players would fail the room.
     const { lines, world } = await play({ visible }, 1_500)
@@ -227,7 +248,7 @@ describe('a function that throws for spectators', () => {
 
   it('gives them no viewpoint, if it is `center`', async () => {
     const { lines, world } = await play(
-      { grid: { radius: 100 }, center: (room, { seat }) => room.world.hero.ownedBy(seat) },
+      { grid: { radius: 100 }, center: (room, viewer) => room.world.hero.ownedBy(found(viewer).seat) },
       1,
     )
     expect([world.hero.count, world.trap.count]).toEqual([0, 0])
@@ -248,8 +269,8 @@ describe('the private state', () => {
   })
 
   it('is plain frozen data in `visible`, and has the changes of the call that emits an event', async () => {
-    const states = new Set<object>()
-    const visible = (room, viewer, entity) => states.add(room.state) && hidesSecrets(room, viewer, entity)
+    const states = new Set<{ readonly ghosts: readonly number[] }>()
+    const visible: Visible = (room, viewer, entity) => states.add(room.state) && hidesSecrets(room, viewer, entity)
     const { spectator, act } = await manor({ visible })
     expect([...states].map(({ ghosts }) => Object.isFrozen(ghosts))).toEqual([true])
     await act((room, hero) => {
@@ -260,18 +281,20 @@ describe('the private state', () => {
   })
 
   it.each([0, 17, 34])('hides an entity during an idle period, which a later spectator sees (%i)', LONG, async (ms) => {
-    const onCreate = (room) => void room.spawn('bell')
+    const onCreate = (room: Room<Manor>) => void room.spawn('bell')
     const rules = { ...rulesWith({ visible: (room) => room.state.ghosts.length === 0 }), onCreate }
     const lab = new Lab({ game, rules, seed: 1, spectators: {} })
-    const links: { close(reason: object): void }[] = []
-    await lab.join({ path: { rttMs: 20 }, displayHz: 0, tapClient: (made) => links.push(made) && made })
-    links[0].close({ code: 'CONNECTION_LOST', message: '' })
+    const links: Link[] = []
+    const tapClient = (link: Link) => found(links[links.push(link) - 1])
+    await lab.join({ path: { rttMs: 20 }, displayHz: 0, tapClient })
+    links[0]?.close({ code: 'CONNECTION_LOST', message: '' })
     await lab.run(1_000 + ms)
-    const room = lab.host.runner.roomNamed('main')
-    expect(room.lifecycle.idle.isOn).toBe(true)
-    room.forRules.call(() => room.forRules.state.ghosts.push(1))
+    const { idle } = found(lab.host.runner.roomNamed('main')).lifecycle
+    const room = found(lab.host.rooms.get('main'))
+    expect(idle.isOn).toBe(true)
+    room.call(() => room.state.ghosts.push(1))
     await lab.run(2_000)
-    expect(room.lifecycle.idle.isOn).toBe(true)
+    expect(idle.isOn).toBe(true)
     const bellsAt = async (spectateMs: number) =>
       (await lab.join({ path: { rttMs: 20 }, displayHz: 0, spectateMs })).debug.server.bell.count
     expect([await bellsAt(2_500), await bellsAt(1_000)]).toEqual([1, 0])
