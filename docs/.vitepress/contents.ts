@@ -78,6 +78,11 @@ export const parts: readonly Part[] = [
         'Turn-based games',
         'cards and hidden information: a view for each player, turns with a time limit, where to keep a secret',
       ),
+      page(
+        'recipes/hidden-roles.md',
+        'Hidden roles',
+        'a game like Among Us: limited vision, a secret role, vents, ghosts and votes, with Phaser beside React',
+      ),
       page('recipes/bots.md', 'Bots', 'players that the server controls'),
       page('recipes/paths.md', 'Pathfinding', 'pathfinding for enemies and bots, on a Tiled map and on a mesh'),
       page('recipes/clicking.md', 'Click to move', 'a press that carries the position of a click'),

@@ -26,7 +26,7 @@ const unchecked = shareUncheckedSources()
 
 test('the types of all code blocks, and of the examples in doc comments, are right', () => {
   const starter = JSON.parse(readFileSync(join(root, 'examples/starters/dots/tsconfig.json'), 'utf8'))
-  const compilerOptions = { ...starter.compilerOptions, customConditions: ['source'] }
+  const compilerOptions = { ...starter.compilerOptions, jsx: 'react-jsx', customConditions: ['source'] }
   const include = ['**/*.ts', '**/*.tsx', '../../../docs/test/provider-sdks.d.ts']
   // `npm run check` checks Tickmesh's own sources. In this folder, TypeScript only reads their types.
   const copy = unchecked('docs-projects')
