@@ -140,7 +140,7 @@ export class SimulationContext {
 
   #look(): void {
     this.hasLooked = true
-    this.gate?.watchOthers()
+    this.gate?.onLook()
   }
 
   /** A server may replace it, to watch what steps read. */

@@ -11,6 +11,7 @@ import { PlayerTeams } from '../../../server/src/room/players/player-team.ts'
 import { StateViews } from '../../../server/src/room/players/state-views.ts'
 import { FailedCalls } from '../../../server/src/room/rules/failed-calls.ts'
 import { TickTimers } from '../../../server/src/room/rules/tick-timers.ts'
+import { Watchers } from '../../../server/src/room/rules/watchers.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 
 async function listPrototype(): Promise<{ push(...items: unknown[]): boolean }> {
@@ -23,6 +24,15 @@ async function listPrototype(): Promise<{ push(...items: unknown[]): boolean }> 
 const SMALL = { shards: 3, withinSeeds: 20 } as const
 
 export const FEATURE_MISTAKES: readonly SeededBug[] = [
+  {
+    name: 'a player who catches up passes positions that no code has seen',
+    what: 'a stall carries a hero through a thin laser',
+    plant: replacing(Watchers.prototype, 'look', () => () => true),
+    features: ['stalls'],
+    faults: [],
+    breaks: 'laser crossed unharmed',
+    ...SMALL,
+  },
   {
     name: 'a ranked match is judged when the first of a batch of players leaves',
     firstSeed: 6,

@@ -1,12 +1,13 @@
 /**
- * Decides how many late ticks a seat runs in one tick of the room. Code that compares positions in each tick must see the
- * seat's path. If the room has no such code, nothing could have caught the player, and all late ticks run at once.
+ * Decides how many late ticks a seat runs in one tick of the room. Code that compares positions in each tick must get each
+ * position of the seat's path, in its real run or in a look (../rules/watchers.ts). If the room has no such code, nothing
+ * could have caught the player, and all late ticks run at once.
  */
 import { NEUTRAL_HOLD_MS, type Simulation } from '@tickmesh/shared/internal'
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { OpenTicks } from './open-ticks.ts'
 import type { SavedEntity } from './saved-entity.ts'
-import { SeenPath } from './seen-path.ts'
+import { GO_ON, LOOK, SeenPath, WAIT } from './seen-path.ts'
 
 /** What a late tick has spawned is mostly a bullet, which never goes back. So it needs only its last seen position. */
 const MIN_TICKS = 2
@@ -16,6 +17,8 @@ export class CatchUpPace {
   private readonly commands: { readonly hasUnpromptedCommands: boolean }
   private readonly hasTickCode: boolean
   private readonly openTicks: number
+  /** True if the running late tick has spawned an entity, whose first position is then unseen. */
+  private hasSpawned = false
 
   constructor(sim: Simulation, rules: UntypedRules, commands: CatchUpPace['commands'], maxWaitMs: number) {
     const { game } = sim
@@ -35,32 +38,56 @@ export class CatchUpPace {
     if (this.isWatched) this.pathOf(entity, this.openTicks).show(tick)
   }
 
-  /** The seat's entities have gone back to the end of `tick`. */
-  start({ entities, count }: OpenTicks, tick: number): void {
+  /** The seat's entities have gone back to the end of `tick`. With `wasBehind`, this continues a catch-up. */
+  start({ entities, count }: OpenTicks, tick: number, wasBehind: boolean): void {
     for (let i = 0; i < count && this.isWatched; i++) {
       const entity = entities[i] as SavedEntity
       const path = entity.seen ?? this.pathOf(entity, this.openTicks)
       path.start(Math.max(tick, entity.fromTick - 1))
+      if (!wasBehind) path.setControl()
     }
   }
 
   /** A late tick has spawned the entity. */
   spawned(entity: SavedEntity, tick: number): void {
-    if (this.isWatched) this.pathOf(entity, MIN_TICKS).start(tick)
+    if (!this.isWatched) return
+    const path = this.pathOf(entity, MIN_TICKS)
+    path.start(tick)
+    path.clearControl()
+    this.hasSpawned = true
   }
 
-  /** Call this after each late tick. Returns false if other code must see the seat's entities before they go on. */
-  mayGoOn({ entities, count, seat }: OpenTicks, tick: number): boolean {
-    let mayGoOn = true
+  /** Call this after each late tick. Returns what the seat's entities need before they go on: `GO_ON`, `LOOK` or `WAIT`. */
+  advance({ entities, count, seat }: OpenTicks, tick: number): number {
+    let need = this.hasSpawned ? LOOK : GO_ON
+    this.hasSpawned = false
     for (let i = 0; i < count; i++) {
       const entity = entities[i] as SavedEntity
-      if (entity.fromTick <= tick && entity.belongsTo(seat) && entity.seen?.advance(tick) === false) mayGoOn = false
+      if (entity.fromTick <= tick && entity.belongsTo(seat)) need = Math.max(need, entity.seen?.advance(tick) ?? GO_ON)
     }
-    for (let i = 0; i < count && !mayGoOn; i++) {
+    for (let i = 0; i < count && need === WAIT; i++) {
       const entity = entities[i] as SavedEntity
       if (entity.fromTick <= tick + 1 && entity.belongsTo(seat)) entity.seen?.show(tick)
     }
-    return mayGoOn
+    return need
+  }
+
+  /** Puts the entities of a paused seat where the control of a dry run needs them. */
+  moveToControl({ entities, count, seat, pausedTick }: OpenTicks): void {
+    for (let i = 0; i < count; i++) {
+      const entity = entities[i] as SavedEntity
+      if (entity.fromTick <= pausedTick && entity.belongsTo(seat)) entity.seen?.moveToControl(this.sim.world)
+    }
+  }
+
+  /** The seat has paused after `tick`. Unless it `mayPass`, it stays there, and the watchers' real run sees it. */
+  endPause({ entities, count, seat }: OpenTicks, tick: number, mayPass: boolean): void {
+    for (let i = 0; i < count; i++) {
+      const entity = entities[i] as SavedEntity
+      if (entity.fromTick > tick + 1 || !entity.belongsTo(seat)) continue
+      if (mayPass) entity.seen?.pass(tick)
+      else entity.seen?.show(tick)
+    }
   }
 
   private pathOf(entity: SavedEntity, ticks: number): SeenPath {

@@ -43,6 +43,10 @@ export class OpenTickGate implements StepGate {
   isAskedForInputs = false
   /** True while all entities but the stepping one are `WATCHED`. */
   isWatching = false
+  /** By entity type: 1 once one of its steps has got the present world. */
+  readonly looks: Uint8Array
+  /** The entity type that steps in the present tick. Between those steps, it is beyond the last type. */
+  steppingType: number
   private readonly sim: Simulation
   readonly readers: InputReaders
   private readonly pace: CatchUpPace
@@ -65,6 +69,8 @@ export class OpenTickGate implements StepGate {
     this.seats = Array.from({ length: sim.game.seatRows })
     this.backups = this.seats.map(() => new OpenTicksBackup())
     this.moved = new Uint8Array(Math.max(0, ...sim.game.entities.map(({ columns }) => columns)))
+    this.looks = new Uint8Array(sim.game.entities.length + 1)
+    this.steppingType = sim.game.entities.length
     this.readers = new InputReaders(sim)
     sim.gate = sim.context.gate = this
     sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
@@ -83,6 +89,7 @@ export class OpenTickGate implements StepGate {
   end(): void {
     const { seats } = this
     this.endLateTick()
+    this.steppingType = this.sim.game.entities.length
     for (let seat = 1; seat < seats.length; seat++) seats[seat]?.endTick(this.sim.world)
   }
 
@@ -107,7 +114,17 @@ export class OpenTickGate implements StepGate {
     for (const open of late === undefined ? this.seats : [late]) if (open) this.backups[open.seat]?.restore(open)
   }
 
-  watchOthers(): void {
+  /** The running step gets the present world. */
+  noteLook(): void {
+    this.looks[this.steppingType] = 1
+  }
+
+  onLook(): void {
+    this.noteLook()
+    this.watchOthers()
+  }
+
+  private watchOthers(): void {
     const { stepping } = this
     if (this.running === undefined || this.isWatching) return
     this.watch(true)

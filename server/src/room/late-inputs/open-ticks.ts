@@ -30,6 +30,8 @@ export class OpenTicks {
   isCatchingUp = false
   /** True while the newest ticks are postponed. */
   isBehind = false
+  /** While the catch-up pauses for a look of the watchers: its next late tick. Otherwise -1. */
+  pausedTick = -1
   /** The first `count` are the entities that go back. */
   readonly entities: (SavedEntity | undefined)[] = []
   count = 0
@@ -44,6 +46,10 @@ export class OpenTicks {
 
   constructor(seat: number) {
     this.seat = seat
+  }
+
+  get isPaused(): boolean {
+    return this.pausedTick >= 0
   }
 
   find(view: View): SavedEntity | undefined {
@@ -106,11 +112,7 @@ export class OpenTicks {
 
   /** Puts the entities back to before the first open tick. Returns false, and changes nothing, if it is too late for that. */
   takeBack(world: World, presentTick: number): boolean {
-    for (let i = 0; i < this.count; i++) {
-      const entity = this.entities[i] as SavedEntity
-      if (entity.belongsTo(this.seat)) this.mergeWrites(entity, presentTick)
-      else this.mustClose ||= this.areLinked && entity.isSaved
-    }
+    this.mergeAllWrites(presentTick)
     if (this.mustClose) return false
     this.shownHash = this.hashShown()
     for (let i = 0; i < this.count; i++) {
@@ -120,6 +122,23 @@ export class OpenTicks {
     this.isCatchingUp = true
     this.close()
     return true
+  }
+
+  private mergeAllWrites(presentTick: number): void {
+    for (let i = 0; i < this.count; i++) {
+      const entity = this.entities[i] as SavedEntity
+      if (entity.belongsTo(this.seat)) this.mergeWrites(entity, presentTick)
+      else this.mustClose ||= this.areLinked && entity.isSaved
+    }
+  }
+
+  /** Revokes a postponement of this tick of the room, unless other code has built on the open ticks meanwhile. */
+  resume(presentTick: number): void {
+    this.mergeAllWrites(presentTick)
+    if (this.mustClose) return
+    if (this.fromTick < 0) return this.close()
+    this.isBehind = false
+    for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isBehind = false
   }
 
   /** Call this after the last late tick. Returns whether the public state differs from the one that was taken back. */

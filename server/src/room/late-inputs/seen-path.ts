@@ -1,8 +1,12 @@
 /**
- * Where other code has seen an entity in its open ticks. A late tick may stay unseen if it ends within its own movement of
- * such a position. So an entity that leaves the guessed path catches up at twice its speed.
+ * Where other code has seen an entity in its open ticks. If a late tick ends within its own movement of such a position, a
+ * look of the watchers is enough. Further away, the entity waits for their real run. So an entity that leaves the guessed
+ * path catches up at twice its speed.
  */
-import type { CompiledEntity, CompiledField, View } from '@tickmesh/shared/internal'
+import type { CompiledEntity, CompiledField, View, World } from '@tickmesh/shared/internal'
+
+/** What an entity needs before it goes on from a position: nothing, a look of the watchers, or the room's next tick. */
+export const [GO_ON, LOOK, WAIT] = [0, 1, 2]
 
 const AXES = 3
 /** Each entry has the raw position, then its tick. */
@@ -23,19 +27,26 @@ export function pathFieldsOf(type: CompiledEntity): readonly CompiledField[] {
 }
 
 export class SeenPath {
+  private readonly type: CompiledEntity
   private readonly view: View
   private readonly fields: readonly CompiledField[]
   readonly ticks: number
-  /** A ring of `ticks` entries, then the position before the running late tick. */
+  /** Two rings of `ticks` entries: the positions that real runs have seen, and those that have passed a look. */
   private readonly ints: Int32Array
+  /** Two further entries: the position before the running late tick, and the control position. */
+  private readonly before: number
+  private readonly control: number
   /** The squares of that tick's movement, and of the distance to a seen position. As results, they would allocate. */
   private readonly squares = new Float64Array(2)
 
   constructor(type: CompiledEntity, view: View, ticks: number) {
+    this.type = type
     this.view = view
     this.fields = pathFieldsOf(type)
     this.ticks = ticks
-    this.ints = new Int32Array((ticks + 1) * ENTRY_INTS).fill(-1)
+    this.before = 2 * ticks
+    this.control = this.before + 1
+    this.ints = new Int32Array((this.control + 1) * ENTRY_INTS).fill(-1)
   }
 
   /** Other code sees the entity where it is, after `tick`. */
@@ -46,24 +57,58 @@ export class SeenPath {
   /** The entity runs late ticks from where it is, after `tick`. */
   start(tick: number): void {
     this.show(tick)
-    this.store(this.ticks, tick)
+    this.store(this.before, tick)
   }
 
-  /** Call this after each late tick. Returns false if the entity must wait here until other code has seen it. */
-  advance(tick: number): boolean {
-    this.measure(this.ticks, 0)
-    this.store(this.ticks, tick)
-    const isNear = this.isNear(tick) || this.isNear(tick - 1)
-    // Without movement, that is the very same position. So other code sees each place at which the entity has stood.
-    if (isNear && this.squares[0] === 0) this.show(tick)
-    return isNear
+  /** Call this after each late tick. Returns `GO_ON`, `LOOK` or `WAIT`. */
+  advance(tick: number): number {
+    this.measure(this.before, 0)
+    this.store(this.before, tick)
+    const need = Math.min(this.needBeside(tick, 0), this.needBeside(tick - 1, 0))
+    if (need === WAIT) return WAIT
+    // A late tick that is still open runs again, and must not get a second look.
+    if (need === LOOK && this.needBeside(tick, this.ticks) !== GO_ON) return LOOK
+    if (this.squares[0] === 0) this.show(tick)
+    this.setControl()
+    return GO_ON
   }
 
-  private isNear(tick: number): boolean {
-    const entry = tick % this.ticks
-    if (this.ints[entry * ENTRY_INTS + AXES] !== tick) return false
+  /** What the entity needs, judged by the position after `tick` in the ring that begins with entry `ring`. */
+  private needBeside(tick: number, ring: number): number {
+    const entry = ring + (tick % this.ticks)
+    if (this.ints[entry * ENTRY_INTS + AXES] !== tick) return WAIT
     this.measure(entry, 1)
-    return (this.squares[1] as number) <= (this.squares[0] as number)
+    if (this.squares[1] === 0) return GO_ON
+    return (this.squares[1] as number) <= (this.squares[0] as number) ? LOOK : WAIT
+  }
+
+  /**
+   * From now on, dry runs are compared with one at this position. It stays while the watchers react, so that they see each
+   * position in a wide hazard, and not only the first.
+   */
+  setControl(): void {
+    this.store(this.control, 0)
+  }
+
+  /** The entity may go on from where it is, after `tick`. */
+  pass(tick: number): void {
+    this.store(this.ticks + (tick % this.ticks), tick)
+    this.setControl()
+  }
+
+  /** The entity is new, so its control is a world without it. */
+  clearControl(): void {
+    this.ints[this.control * ENTRY_INTS + AXES] = -1
+  }
+
+  /** Call this in a transaction that will be undone. */
+  moveToControl(world: World): void {
+    const { fields, ints, view } = this
+    const at = this.control * ENTRY_INTS
+    if (ints[at + AXES] === -1) return world.despawn(view)
+    for (let axis = 0; axis < fields.length; axis++)
+      world.ints[(fields[axis] as CompiledField).offset + view.row] = ints[at + axis] as number
+    world.table(this.type.index).places?.moved(view.row)
   }
 
   private store(entry: number, tick: number): void {

@@ -54,6 +54,10 @@ export class HookRunner {
   /** The player and the options of the call that is on the stack. */
   player: ServerPlayer | undefined = undefined
   callOptions: CallOptions | undefined = undefined
+  /** The last tick in which `onTick` has written, drawn a random number, thrown, or returned a promise. */
+  onTickActedIn = -1
+  /** True if its last call has returned a promise. */
+  isOnTickAsync = false
   readonly calls = new PendingAsyncHooks()
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
@@ -66,7 +70,7 @@ export class HookRunner {
   private hasEnded = false
   /** In development: where the call on the stack has first written. */
   private firstWrite: Error | undefined
-  private readonly runOnTick = (): unknown => this.rules.onTick?.(this.room)
+  readonly runOnTick = (): unknown => this.rules.onTick?.(this.room)
 
   constructor(
     rules: UntypedRules,
@@ -182,13 +186,25 @@ export class HookRunner {
 
   onTick(): void {
     this.calls.hasUnloggedCall = false
-    if (this.rules.onTick !== undefined && !this.backOff.waits('onTick', this.match.tick))
-      this.callOnTick(this.runOnTick)
+    this.repeatOnTick()
+  }
+
+  /** Calls `onTick` once more in this tick, unless it is left out after a throw. */
+  repeatOnTick(): void {
+    if (this.rules.onTick === undefined) return
+    const { transaction, random, tick } = this.match
+    if (this.backOff.waits('onTick', tick)) return
+    const { writes } = transaction
+    const { drawn } = random
+    this.callOnTick(this.runOnTick)
+    if (transaction.writes !== writes || random.drawn !== drawn || this.isOnTickAsync || this.backOff.has('onTick'))
+      this.onTickActedIn = tick
   }
 
   private callOnTick(run: () => unknown): void {
     try {
       const result = this.transact(undefined, run)
+      this.isOnTickAsync = result instanceof Promise
       if (result instanceof Promise) this.deferOnTick(result)
       else this.backOff.forget('onTick')
     } catch (error) {
