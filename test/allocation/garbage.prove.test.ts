@@ -84,6 +84,14 @@ test.each(['everything', 'interest'])(
   },
 )
 
+test('interest adds next to nothing to what events, spawns and despawns allocate', () => {
+  const script = new URL('./audience-garbage-process.ts', import.meta.url)
+  const measure = (mode: string) => measureScript<{ bytesPerTick: number; frames: number }>(script, [mode])
+  const { bytesPerTick, frames } = measure('interest')
+  expect(frames).toBeGreaterThan(700)
+  expect(bytesPerTick).toBeLessThanOrEqual(measure('everything').bytesPerTick + BYTES_GOAL)
+})
+
 test('characters and a lasting world allocate nothing in the ticks between their saves', () => {
   const script = new URL('./saves-garbage-process.ts', import.meta.url)
   const measure = (mode: string) => measureScript<{ bytesPerTick: number; players: number }>(script, [mode])

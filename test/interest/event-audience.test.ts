@@ -380,3 +380,25 @@ describe('a client learns the tick of a spawn or despawn', () => {
     expect(new Set(unseen.map((tick) => tick % 3)).size).toBe(1)
   })
 })
+
+it.each([
+  [true, 3],
+  [false, 0],
+])('an entity that lives for one tick, and is visible then (%s), is drawn %i times of 3', async (isVisible, times) => {
+  // Without `isVisible`, the light goes on only after the despawn, but before the server sends the extra snapshot.
+  let isLit = isVisible
+  const { lab, room, clients } = await startLab([], {
+    ...ventRules({ visible: (_room, _viewer, { owner }) => owner !== 0 || isLit }),
+    onTick(room) {
+      for (const hero of room.world.hero) if (hero.owner === 0) room.despawn(hero)
+      isLit = isVisible || room.tick % 10 !== 0
+      if (room.tick % 10 === 0 && room.tick >= 90 && room.tick <= 110) room.spawn('hero')
+    },
+  })
+  const ids = new Set<number>()
+  clients[1]?.onFrame((view) => {
+    for (const { id, owner } of view.hero) if (owner === 0) ids.add(id)
+  })
+  await lab.run((130 - room.tick) * (1_000 / 60))
+  expect(ids.size).toBe(times)
+})

@@ -139,7 +139,7 @@ export class Interest implements SeatViews {
 
   /** Like `begin`, for the tick before the newest, which has `ended` some of its entities. */
   beginEarlier(tick: number, snapshot: Int32Array, ended: EntityRows): void {
-    this.finder.beginEarlier(snapshot, ended)
+    this.finder.beginEarlier(snapshot, ended, this.witnesses)
     this.start(tick, snapshot)
   }
 

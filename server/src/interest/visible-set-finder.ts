@@ -7,7 +7,8 @@
 import { HEADER_COUNTS, type Hierarchy, makePastWorld, type Teams, type World } from '@tickmesh/shared/internal'
 import { addBit, hasBit, listBits, removeBit } from './bit-set.ts'
 import type { ClientInterest } from './client-interest.ts'
-import type { CompiledInterest } from './compiled-interest.ts'
+import type { LifetimeWitnesses } from './lifetime-witnesses.ts'
+import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import { EntitiesByKey } from './entities-by-key.ts'
 import { addHierarchies, removeOrphans } from './hierarchy-visibility.ts'
 import { SpatialGrid } from './spatial-grid.ts'
@@ -50,8 +51,8 @@ export class VisibleSetFinder {
   private readonly live: World
   /** The world that is searched: the live world, or `earlier`. */
   private world: World
-  /** Made for the first `beginEarlier`. `ended` is a set of its entities. */
-  private earlier: { readonly world: World; readonly ended: Int32Array } | undefined
+  /** Made for the first `beginEarlier`. */
+  private earlier: { readonly world: World; ended: EntityRows; readonly witnesses: LifetimeWitnesses } | undefined
   private readonly room: () => object
   /** Around which points the current client sees. */
   readonly centres: Viewpoints
@@ -94,17 +95,13 @@ export class VisibleSetFinder {
   }
 
   /** Like `begin`, for the snapshot before the live world, which is sent for the sake of the `ended` entities. */
-  beginEarlier(snapshot: Int32Array, { count, types, rows }: EntityRows): void {
-    const { live, seen } = this
-    this.earlier ??= {
-      world: makePastWorld(live.game, false, false, live.blocks),
-      ended: seen.slice(),
-    }
-    const { world, ended } = this.earlier
+  beginEarlier(snapshot: Int32Array, ended: EntityRows, witnesses: LifetimeWitnesses): void {
+    const { live } = this
+    this.earlier ??= { world: makePastWorld(live.game, false, false, live.blocks), ended, witnesses }
+    this.earlier.ended = ended
+    const { world } = this.earlier
     world.load(snapshot)
     world.level = live.level
-    ended.fill(0)
-    for (let n = 0; n < count; n++) addBit(ended, (this.setup.tables[types[n] ?? 0]?.first ?? 0) + (rows[n] ?? 0))
     this.begin(world)
   }
 
@@ -252,13 +249,18 @@ export class VisibleSetFinder {
 
   /**
    * `visible` answers for the live world. What this rule has just begun to show may have had secrets one tick earlier.
-   * So that snapshot adds only the ended entities to those that the client has. Returns undefined for the live world.
+   * So to the entities that the client has, that snapshot adds only the ended ones whose spawn or despawn it has seen.
+   * Returns undefined for the live world.
    */
   private allowedEarlier(viewer: ClientInterest, map: Int32Array | undefined): Int32Array | undefined {
     if (this.world !== this.earlier?.world) return undefined
-    const { ended } = this.earlier
+    const { world, ended, witnesses } = this.earlier
     const allowed = this.findHad(viewer, map)
-    for (let word = 0; word < allowed.length; word++) allowed[word] = (allowed[word] ?? 0) | (ended[word] ?? 0)
+    for (let n = 0; n < ended.count; n++) {
+      const { first, plan } = this.setup.tables[ended.types[n] ?? 0] as InterestTable
+      const row = ended.rows[n] ?? 0
+      if (witnesses.sawShortLife(viewer.seat, world.ints[plan.ids + row] ?? 0, world.tick)) addBit(allowed, first + row)
+    }
     return allowed
   }
 

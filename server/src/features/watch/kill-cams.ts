@@ -80,7 +80,7 @@ export class KillCams implements RoomFeature, StateOwner {
     }
     const from = openTick - Math.round((msAgo * game.tickRate) / 1000)
     const lastTick = from + Math.round((forMs * game.tickRate) / 1000)
-    // Interest management decides which events a player gets when it sends the next snapshot.
+    // With interest management, a screen is composed from the snapshots that its player has been sent.
     const ticksAgo = Math.max(game.ticksPerSnapshot, openTick - Math.max(from, this.#firstTickOf(watched)))
     this.#begin(watcher, { watched, msAgo: Math.ceil(msAgo), ticksAgo, secrets, lastTick })
   }
