@@ -2,7 +2,19 @@
  * Prints how many bytes a tick allocates whose steps emit events, and spawn and despawn sparks. With the argument
  * `interest`, the room has interest management.
  */
-import { angle, axis2, button, defineGame, type EntityId, entityRef, fixed, int, NO_ENTITY, press, saturates } from '@tickmesh/shared'
+import {
+  angle,
+  axis2,
+  button,
+  defineGame,
+  type EntityId,
+  entityRef,
+  fixed,
+  int,
+  NO_ENTITY,
+  press,
+  saturates,
+} from '@tickmesh/shared'
 import { ServerRoom } from './server-room.ts'
 import { tickGarbage, warmUp } from './tick-garbage.ts'
 

@@ -3,14 +3,15 @@ import { defineGame, entityRef, int, NO_ENTITY, parentRef, press, teamOnly } fro
 import { physics2d } from 'tickmesh/physics2d'
 import type { Interest, Rules } from 'tickmesh/server'
 import { testMatch } from 'tickmesh/testing'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { EventTracker } from '../../client-sdk/src/events/event-tracker.ts'
 import { Lab } from '../../tickmesh/src/testing/lab.ts'
 import { MigratingMatch } from '../cluster/migrating-match.ts'
 import { FrozenLink } from '../netcode/frozen-link.ts'
 import { type Act, ENTRANCE, EXIT, SIGHTS, type Vents, ventRules, ventsOf } from './vents.ts'
 
-async function start(script: readonly Act[], interest = SIGHTS.around, more: Rules<Vents> = {}) {
-  const match = testMatch(ventsOf(script), { ...ventRules(interest, script.includes('decloak')), ...more })
+async function start(script: readonly Act[], interest = SIGHTS.around) {
+  const match = testMatch(ventsOf(script), ventRules(interest, script.includes('decloak')))
   const players = [await match.join(), await match.join(), await match.join()] as const
   await match.run(300)
   const hero = (seat: number) => match.room.world.hero.ownedBy(seat) ?? expect.fail(`seat ${seat} has no hero`)
@@ -155,6 +156,48 @@ describe('an event', () => {
     await Promise.all(players.slice(1).map((player) => player.reconnect()))
     await match.run(500)
     expect(counts('puff')).toEqual([1, 1, 0])
+  })
+
+  it.each([
+    ['emit', 'cloak', 1],
+    ['cloak', 'emit', 0],
+    ['emit', 'decloak', 0],
+  ] as const)('reaches spectators by the same rule: %s, then %s', async (first, second, expected) => {
+    const { match, players } = await start([first, second], {
+      ...SIGHTS.around,
+      grid: { radius: 200, limitsSpectators: false },
+    })
+    const spectator = await match.spectate()
+    players[0].press('act')
+    await match.run(1_000)
+    expect(spectator.events('puff')).toHaveLength(expected)
+  })
+
+  it('is in the kill cam of a player who saw it, and in no other', async () => {
+    const { lab, room, hero, heard } = await startLab(['emit', 'vent'], ventRules(SIGHTS.around))
+    room.call(() => (hero(1).acts = 1))
+    await lab.run(300)
+    const [, bob, cy] = room.players.values()
+    room.call(() => {
+      bob?.watch(cy, { msAgo: 600, forMs: 600 })
+      cy?.watch(bob, { msAgo: 600, forMs: 600 })
+    })
+    await lab.run(1_500)
+    // Bob has heard it live, and Cy on Bob's screen.
+    expect(heard.slice(1)).toEqual([[ENTRANCE], [ENTRANCE]])
+  })
+
+  it("is not sent to the next player in its witness's seat", async () => {
+    const { lab, room, hero, clients } = await startLab(['emit'], ventRules(SIGHTS.around))
+    room.call(() => (hero(1).acts = 1))
+    await lab.run(50)
+    clients[1]?.leave()
+    await lab.run(100)
+    const missed = vi.spyOn(EventTracker.prototype, 'onMissed')
+    onTestFinished(() => missed.mockRestore())
+    const { seat } = await lab.join({ path: { rttMs: 20 } })
+    await lab.run(300)
+    expect([seat, missed.mock.calls.map(([{ events }]) => events)]).toEqual([2, [[]]])
   })
 
   it('of a late tick reaches those who saw that tick', async () => {

@@ -1,5 +1,5 @@
 /** A game in which Ann follows a script within one step. Bob stands beside her, and Cy at the vent's exit. */
-import { bool, defineGame, entityRef, fixed, int, press, type ShapeOf } from 'tickmesh'
+import { bool, defineGame, entityRef, fixed, int, press, type ShapeOf, watchable } from 'tickmesh'
 import type { Interest, Rules } from 'tickmesh/server'
 
 export const ENTRANCE = 100
@@ -12,6 +12,7 @@ export type Act = 'emit' | 'vent' | 'cloak' | 'decloak' | 'die' | 'command'
 export function ventsOf(script: readonly Act[]) {
   return defineGame({
     id: 'vents',
+    watch: watchable({ maxMsAgo: 1_000 }),
     input: { act: press() },
     events: { puff: { x: place, y: place }, named: { who: entityRef(), other: entityRef() } },
     commands: { puff: { who: entityRef() } },

@@ -111,6 +111,14 @@ describe('the features of the simulated game', () => {
     expect(result.predictedBites).toBeGreaterThan(20)
   })
 
+  it('give an event to exactly those who saw its emitter, through faults, stalls and upgrades', LONG, async () => {
+    const features = ['interest', 'spectators', 'versions', 'watch', 'stalls', 'deaths', 'throws'] as const
+    const result = await runSimulation(settingsOf(4, { ...anything, features }))
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.witnessedWails).toBeGreaterThan(20)
+    expect(result.distantWails).toBeGreaterThan(5)
+  })
+
   for (const mistake of FEATURE_MISTAKES)
     it(`reveal the seeded bug that ${mistake.name}`, { tags: ['long'] }, () => expectFound(mistake))
 })

@@ -156,7 +156,7 @@ export interface InterestOf<S extends Shape, Room, Player> {
    * by its witnesses, and one that hides it first is not. `visible` and `center` run at that moment, too.
    *
    * In an `entityRef` field, a viewer gets `NO_ENTITY` for an entity that it does not see, unless it gets that id in a field
-   * of the emitter anyway. A despawned entity counts for a second as it was at its despawn.
+   * of the emitter anyway. A recently despawned entity counts as it was at its despawn.
    */
   hears?(
     room: Room,

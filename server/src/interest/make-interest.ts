@@ -54,7 +54,7 @@ export function makeInterest(
 
 const MISSED: Readonly<Record<MissCause, string>> = {
   'hidden entity':
-    'did not reach a player that it affects, because it comes from a hidden entity. If that player may know of it, decide in `interest.hears`, or let the rules emit it and name an entity that the player sees.',
+    'did not reach a player that it affects, because its entity was hidden when it was emitted. If the step reveals the entity, emit after that. If that player may know of it, decide in `interest.hears`, or let the rules emit it and name an entity that the player sees.',
   'only a position':
     'reached no player, because it has a position but no entity, and `interest.visible` may hide what is there. Emit it in the step of an entity, name one in an entityRef() field, or decide in `interest.hears`.',
 }

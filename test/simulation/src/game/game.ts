@@ -18,6 +18,7 @@ import { erasures } from './features/erasures.ts'
 import { fuses } from './features/fuses.ts'
 import { gates } from './features/gates.ts'
 import { growth } from './features/growth.ts'
+import { hauntings } from './features/hauntings.ts'
 import { interest } from './features/interest.ts'
 import { belongings } from './features/inventory.ts'
 import { watch } from './features/kill-cam.ts'
@@ -52,7 +53,7 @@ import { declarationsOf, type Sim, TICK_RATE } from './schema.ts'
 
 export const PARTS: Readonly<Record<FeatureName | 'core', readonly MakeFeature[]>> = {
   core: [core],
-  interest: [interest],
+  interest: [interest, hauntings],
   secrets: [secrets],
   teams: [teams],
   levels: [levels],

@@ -210,7 +210,13 @@ export function declarationsOf(build: Build, hasLevels: boolean) {
   const body = physics.body({ shape: { kind: 'box', width: 1, height: 1 }, turns: false })
   return {
     core: coreOf(build),
-    interest: { entities: { ghost: { max: 1, fields: { x: place(), y: place(), mood: secret() } } } },
+    interest: {
+      events: { wailed: { by: entityRef(), isOut: bool() }, haunted: { near: count() } },
+      commands: { haunted: { near: count() } },
+      entities: {
+        ghost: { max: 1, fields: { x: place(), y: place(), mood: secret(), haunts: bool(), isOut: bool() } },
+      },
+    },
     secrets: {
       entities: { hero: { fields: { secret: ownerOnly(secret()), ...((build.hasPlans ? plan : {}) as typeof plan) } } },
       messages: { toServer: { whisper: { number: count() } } },

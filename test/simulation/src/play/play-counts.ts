@@ -45,6 +45,9 @@ const FIGURES = {
   /** For how many ticks a player's entities were guessed while the server waited for its inputs. */
   guessedTicks: ({ byName }) => byName.get('stalls')?.[0]?.counts?.().guessedTicks ?? 0,
   predictedBites: ({ byName }) => byName.get('pellets')?.[0]?.counts?.().predictedBites ?? 0,
+  /** How often a client was to get the ghost's event, and how often it was too far away. */
+  witnessedWails: ({ byName }) => byName.get('interest')?.[1]?.counts?.().witnessedWails ?? 0,
+  distantWails: ({ byName }) => byName.get('interest')?.[1]?.counts?.().distantWails ?? 0,
   joins: ({ stage }) => sum(stage.players.map(({ joins }) => joins)),
   reconnects: ({ stage }) => sum(stage.players.map(({ reconnects }) => reconnects)),
 } satisfies Record<string, (play: GameplayDriver) => number>

@@ -2,11 +2,15 @@
 import type { MakeFeature } from '../feature.ts'
 import { teamOf } from '../schema.ts'
 
-const GRID = { around: ['hero'], radius: 250, leaveRadius: 300, limitsSpectators: false } as const
+export const GRID = { around: ['hero'], radius: 250, leaveRadius: 300, limitsSpectators: false } as const
 
 export const interest: MakeFeature = (stage) => ({
   rules: () => ({
-    interest: { grid: GRID, always: ['table'], visible: (_room, _viewer, { type }) => type !== 'ghost' },
+    interest: {
+      grid: GRID,
+      always: ['table'],
+      visible: (_room, _viewer, entity) => entity.type !== 'ghost' || entity.isOut,
+    },
     onCreate: (room) => void room.spawn('ghost', { x: 200 }),
     commands: {
       pressed(room, { number }) {
