@@ -89,8 +89,10 @@ test('the impostor strikes and vents before a witness on a phone, who reports th
   const put = (seat: number, x: number, y: number) =>
     ship.call(() => Object.assign(ship.world.hero.ownedBy(seat), { x, y }).teleported())
   ship.call(() => {
-    for (const member of ship.state.members)
-      Object.assign(member, { role: member.seat === RED ? 'impostor' : 'crew', tasks: [0, 1], readyAtTick: 0 })
+    for (const member of ship.state.members) {
+      const part = member.seat === RED ? { role: 'impostor', tasks: [] } : { role: 'crew', tasks: [0, 1] }
+      Object.assign(member, part, { readyAtTick: 0 })
+    }
   })
   put(RED, 200, 70)
   put(BLUE, 180, 190)
