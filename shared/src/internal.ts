@@ -282,6 +282,7 @@ export { Simulation } from './sim/simulation.ts'
 export { GAME_STEP, MAX_COMMANDS, type QueuedCommand, type SimulationContext } from './sim/step-context.ts'
 export type { StepGate } from './sim/step-gate.ts'
 export type { StepObserver } from './sim/step-observer.ts'
+export type { StepTrials } from './sim/step-trials.ts'
 export { STAMP_WIDTH, type TickInputs } from './sim/tick-inputs.ts'
 export {
   INTERPOLATED,

@@ -28,6 +28,11 @@ test('entities that move and ask for their neighbours allocate nothing', () => {
   expect(measureScript<number>(new URL('./neighbours-garbage-process.ts', import.meta.url))).toBeLessThan(64)
 })
 
+test("a client that tries the values of a rival's inputs allocates nothing", () => {
+  // One boxed number takes 16 bytes.
+  expect(measureScript<number>(new URL('./trials-garbage-process.ts', import.meta.url))).toBeLessThan(8)
+})
+
 test('circles and rays among thousands of walls allocate nothing, and neither does reading a tile', () => {
   const { walls, bytes } = measureScript<WallFigures>(new URL('./walls-garbage-process.ts', import.meta.url))
   expect(walls).toBeGreaterThan(5000)

@@ -101,7 +101,7 @@ async function start(predict: Predict, { ordered = true, hasInterest = false, ch
   return { lab, ann, bob, bobsRoom, links, got, watch, sentInputs }
 }
 
-const GUARDING = 'guard 1 lean 1 plan 0 stance 2'
+const GUARDING = 'guard 1 lean 1 plan 7 stance 2'
 const RELAXED = 'guard 0 lean 0 plan 0 stance 1'
 
 describe('inputs that other players hold', () => {
@@ -150,7 +150,7 @@ describe('inputs that other players hold', () => {
     expect(got).toHaveLength(messages)
     place(0)
     await lab.run(500)
-    expect(await watch(100)).toEqual(['guard 1 lean 1 plan 0 stance 3'])
+    expect(await watch(100)).toEqual(['guard 1 lean 1 plan 7 stance 3'])
   })
 
   it('stay through a rest and a reconnect, and end when their player leaves', { tags: ['long'] }, async () => {

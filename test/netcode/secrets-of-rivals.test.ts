@@ -121,8 +121,6 @@ it.each<Setup>([
   { by: 'plan' },
   { by: 'path' },
   { by: 'order' },
-  { by: 'run' },
-  { by: 'aim', aims: true },
   { by: 'areTeammates' },
 ])('the secret is named: %o', { tags: ['long'] }, async (setup) => {
   const { warnings, frames } = await play(setup)
@@ -136,6 +134,14 @@ it.each<Setup>([{ by: 'open' }, { by: 'plan', areMates: true }, { by: 'goal', pr
     const { warnings, errorAt } = await play(setup)
     expect(warnings).toEqual([])
     expect(errorAt(setup.predict === 'own' ? 'viewTick' : 'tick')).toBeLessThan(0.1)
+  },
+)
+
+it.each<Setup>([{ by: 'run' }, { by: 'aim', aims: true }])(
+  'an input that is not public needs no warning: %o',
+  { tags: ['long'] },
+  async (setup) => {
+    expect((await play(setup)).warnings).toEqual([])
   },
 )
 

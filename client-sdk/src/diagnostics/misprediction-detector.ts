@@ -175,6 +175,9 @@ function findingOf(game: CompiledGame, field: string, entity: string, values: st
       : ['A step keeps state in ctx.opaque, which is never sent or rolled back: use fields or a grid.']),
     'A step or motion reads a variable outside the world, such as one that the rules set: use a field or the level.',
     'A step reads an entity that interest hides, or that only the server moves: see interest.always and predict.',
+    ...(game.predict !== 'own' && game.levels.some(({ isPublic }) => !isPublic)
+      ? ["The field depends on another player's input, and so shows late: declare that as publicInput(…)."]
+      : []),
     'The rules, or code behind ctx.predicting, change the field in each tick: do that in a step, on both sides.',
   ]
   return {

@@ -50,6 +50,7 @@ import type { ViewStamp } from '../interpolation/interpolation-clock.ts'
 import type { ClientSyncTest } from './client-sync-test.ts'
 import { PredictedDespawns } from './predicted-despawns.ts'
 import { PressTickPredictor } from './press-tick-predictor.ts'
+import { RemoteInputs } from './remote-inputs.ts'
 
 const HISTORY_TICKS = 128
 /** Inputs are kept for at least this long, because a server that takes over the room may need them again. */
@@ -122,6 +123,8 @@ export class RollbackPrediction {
   readonly maxAheadTicks: number
   readonly inputDelayTicks: number
   readonly preview: PressPreview | undefined
+  /** Undefined unless this client predicts more than its own entities. */
+  readonly remoteInputs: RemoteInputs | undefined
   readonly #despawns: PredictedDespawns
   #partial: PartialPrediction | undefined
   readonly #game: CompiledGame
@@ -196,6 +199,8 @@ export class RollbackPrediction {
     this.#tentativeSim.seat = seat
     // Physics bodies collide without querying the world, so remote entities cannot be skipped then.
     this.#skipRemotes(game.predict === 'own' && seat !== 0 && !game.physics)
+    if (game.predict !== 'own' && seat !== 0)
+      this.remoteInputs = new RemoteInputs(game, seat, [this.#sim, this.#tentativeSim])
     this.inputs = new InputRing(
       game,
       Math.max(HISTORY_TICKS, 2 ** Math.ceil(Math.log2(game.tickRate * INPUT_HISTORY_S))),
@@ -292,12 +297,14 @@ export class RollbackPrediction {
   }
 
   /**
-   * The entities of others stay where the snapshot has them until a step looks at the world. That step has seen them
-   * unmoved. So this simulates up to `tick` again, moves them from now on, and returns true.
+   * Simulates up to `tick` again, and returns true, if a step has used what the client did not have ready. That is an
+   * input that it lacks, or the entities of others, which stay where the snapshot has them until a step looks at the world.
    */
   #resimulateWithRemotes({ context }: Simulation, tick: number): boolean {
-    if (!context.skipsOthers || !context.hasLooked) return false
-    this.#skipRemotes(false)
+    const trials = this.remoteInputs?.trials
+    if (trials?.isStale) trials.isStale = false
+    else if (context.skipsOthers && context.hasLooked) this.#skipRemotes(false)
+    else return false
     const start = this.history.find(this.#reconciledTick)
     if (start === undefined) return false
     this.#sim.world.load(start)
@@ -474,6 +481,7 @@ export class RollbackPrediction {
     saveWorld(this.#sim.world, this.#beforeRollback)
     this.#sim.world.load(snapshot)
     if (predicted !== undefined && this.#isMispredicted(predicted)) this.counts.rollbacks++
+    this.remoteInputs?.trials.refuted.beginRollback(tick, snapshot, this.history.find(tick))
     this.history.put(tick, snapshot)
     this.#events?.beginPass()
     this.#partial?.beginRollback(tick, this.tick)

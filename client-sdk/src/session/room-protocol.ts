@@ -23,7 +23,6 @@ import type { TransportAdvisor } from '../connection/transport-advisor.ts'
 import type { ClientHost } from '../platform/client-host.ts'
 import { RoomClient } from '../play/room-client.ts'
 import type { RoomClientOptions } from '../play/room-client-options.ts'
-import { RemoteInputs } from '../prediction/remote-inputs.ts'
 import { ClockSyncPinger } from './clock-sync-pinger.ts'
 import { GameMessageEncoder } from './game-message-encoder.ts'
 import { type Handshake, isSnapshot, type Welcome } from './handshake.ts'
@@ -106,8 +105,7 @@ export class RoomProtocol implements SessionRoom {
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
     this.loop = new RoomLoop(this.client, host, clock, this, welcome, options.hasSample)
     this.ending = new RoomShutdown(this.client, host, this.session, this.outbox, this.loop)
-    if (game.predict !== 'own' && welcome.seat !== 0)
-      this.client.snapshots.remoteInputs = new RemoteInputs(game, welcome.seat, this.client.prediction.worlds)
+    this.client.snapshots.remoteInputs = this.client.prediction.remoteInputs
     this.#adaptTo(welcome)
     this.download = game.level?.download({
       send,
@@ -294,7 +292,7 @@ export class RoomProtocol implements SessionRoom {
 
   /** Takes the settings of the server that has sent `welcome`. They can change when another server takes the room over. */
   #adaptTo(welcome: Welcome): void {
-    this.client.snapshots.remoteInputs?.linkReplaced()
+    this.client.snapshots.remoteInputs?.linkReplaced(welcome.hidesInputs === true)
     this.messages.watched = welcome.watched
     this.#protect()
     this.#adviseOn(welcome)

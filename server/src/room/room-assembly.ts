@@ -167,7 +167,19 @@ export function assembleTraffic(core: CoreParts, codecs: GameCodecs, options: Ro
   // All clients learn when batching ends. In a game with secrets, that must not tell how many messages the others send.
   const ignoresMessages = rules.groupsTicks === true || rules.interest !== undefined || declaresSecrets(game)
   const batching = new TickBatching(batchTicks, time, players, ignoresMessages ? undefined : inbox)
-  const notifier = new RoomNotifier({ match, time, players, changes, features, batching, graces: core.graces }, options)
+  const notifier = new RoomNotifier(
+    {
+      match,
+      time,
+      players,
+      changes,
+      features,
+      batching,
+      graces: core.graces,
+      hasInterest: rules.interest !== undefined,
+    },
+    options,
+  )
   core.states.add(notifier.announcement.kept)
   const held = standby && new HeldOutput(commit, players, game.tickRate)
   const output = new RoomOutput(

@@ -191,8 +191,8 @@ export function press(values?: PressFields, options?: { readonly perTick: number
 }
 
 /**
- * Lets other clients have a held input, so that they can predict the steps that read it. Without this, they get only the
- * inputs that a `motion` reads.
+ * Lets other clients have a held input, so that they can predict what depends on it. Without this, they get only the
+ * inputs that a `motion` reads, and show the results of any other as the server sends them, later by the latency.
  *
  *     predict: 'all',
  *     input: { move: publicInput(stick()), vote: int(0, 9) }   // rivals get `move`, and never `vote`
@@ -203,7 +203,7 @@ export function publicInput<Value>(input: HeldInput<Value, false> | Field<Value,
 
 /**
  * Declares that an input must stay secret. A `motion` cannot read it, because the clients of other players run motions
- * too, and `tickmesh check` accepts that they see its effects late.
+ * too.
  */
 export function privateInput<Value>(level: HeldInput<Value, false> | Field<Value, 'public'>): HeldInput<Value, true> {
   return { ...toHeldInput(level), private: true }

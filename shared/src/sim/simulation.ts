@@ -130,6 +130,12 @@ export class Simulation {
     const { game, world } = this
     for (let held = 0; held < game.levels.length; held++)
       world.ints[heldInputOffset(game, held) + seat] = row[at + held] ?? 0
+    this.shortenSticks(seat)
+  }
+
+  /** @internal */
+  shortenSticks(seat: number): void {
+    const { game, world } = this
     for (let i = 0; i < game.sticks.length; i++) {
       const x = game.sticks[i]?.index ?? 0
       clampLength(
@@ -244,7 +250,8 @@ export class Simulation {
     if (context.skips?.(GAME_STEP, 0)) return
     context.stepping = GAME_STEP
     try {
-      this.game.step?.(context.world, context)
+      if (context.trials) context.trials.run(2 * this.game.entities.length, stepGame, this.game, context.world, context)
+      else this.game.step?.(context.world, context)
     } catch (error) {
       context.onThrow(error)
     }
@@ -298,6 +305,7 @@ export class Simulation {
     const owners = type.base + COLUMN_OWNER * type.rows
     const flags = type.base + COLUMN_FLAGS * type.rows
     const { attachments } = this.game
+    const { trials } = context
     for (let row = from; row < to; row++) {
       const stopped = (ints[flags + row] ?? 0) & (FLAG_ASLEEP | FLAG_DEAD)
       if (stopped && !(stopped === FLAG_ASLEEP && type.step && this.#stepsAsleep(type, row))) continue
@@ -313,11 +321,14 @@ export class Simulation {
       try {
         if (isGated) gate?.step(type, view)
         else if (!type.step || (this.#predicting && view.locked !== UNLOCKED)) {
-          if (!body) moveEntity(world, type, view, context.dt)
+          if (body) continue
+          if (trials) trials.run(index, move, type, view, context)
+          else moveEntity(world, type, view, context.dt)
         } else {
           const seat = attachments ? attachments.seatOf(view) : owner
           context.actFor(seat, id)
-          type.step(view, world.inputView(seat), context)
+          if (trials) trials.run(index, type.step, view, world.inputView(seat), context)
+          else type.step(view, world.inputView(seat), context)
           // An entity that its step has given away must go on moving.
           if (ints[owners + row] !== owner) context.hasLooked = true
         }
@@ -333,6 +344,14 @@ export class Simulation {
     const { ints, tick, instantEndsUntil = 0 } = this.world
     return tick <= instantEndsUntil && timers?.endsNow(ints, row) === true
   }
+}
+
+function stepGame(game: CompiledGame, world: object, context: SimulationContext): void {
+  game.step?.(world, context)
+}
+
+function move(type: CompiledEntity, view: View, { dt }: SimulationContext): void {
+  moveEntity(view.world as World, type, view, dt)
 }
 
 /**

@@ -21,6 +21,7 @@ import type { LateWorld } from './late-world.ts'
 import type { SecretDraws } from './secret-draws.ts'
 import type { StepGate } from './step-gate.ts'
 import type { StepObserver } from './step-observer.ts'
+import type { StepTrials } from './step-trials.ts'
 import type { TickInputs } from './tick-inputs.ts'
 
 type Values = Readonly<Record<string, unknown>>
@@ -70,6 +71,8 @@ export class SimulationContext {
   gate: StepGate | undefined
   /** @internal */
   late: LateWorld | undefined
+  /** @internal Set on a client whose steps have read an input that it lacks. */
+  trials: StepTrials | undefined
   readonly commands: QueuedCommand[] = []
   // The server sets up the next four, so that they add little to the client's size.
   /** @internal The id of the entity whose `step` or `motion` runs, `GAME_STEP`, or 0. It stays if that function throws. */

@@ -3,7 +3,7 @@
  * moving when no newer snapshot has arrived.
  */
 
-import { UNLOCKED } from '../fields/row-view.ts'
+import { noteWrite, UNLOCKED } from '../fields/row-view.ts'
 import { COLUMN_FLAGS, COLUMN_OWNER, type CompiledEntity, FLAG_ASLEEP, FLAG_DEAD } from '../game/compiled-game.ts'
 import { running } from '../game/physics.ts'
 import type { View } from './entity-view.ts'
@@ -16,6 +16,8 @@ import type { World } from './world.ts'
 export function moveEntity(world: World, type: CompiledEntity, view: View, dt: number): void {
   const { motion } = type
   if (motion === undefined) return
+  // A `linear` motion does not use the setters.
+  noteWrite(view)
   const { locked } = view
   if (locked > UNLOCKED) view.locked = UNLOCKED
   world.clamping = true
@@ -25,7 +27,6 @@ export function moveEntity(world: World, type: CompiledEntity, view: View, dt: n
     motion(view, world.heldView(seat), dt, world.level)
   } finally {
     world.clamping = false
-    // A `linear` motion does not use the setters.
     world.tables[type.index]?.places?.moved(view.row)
     if (locked > UNLOCKED) view.locked = locked
   }

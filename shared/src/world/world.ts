@@ -130,15 +130,13 @@ export class World implements TableHost {
   settles = 0
   /** @internal */
   pressesRead = 0
-  /** @internal If set, steps get these views of the inputs, by seat, which note what is read. */
-  observedInputs: readonly PlayerInputView[] | undefined
   /** @internal */
   observer: WorldObserver | undefined
   /** @internal Called before an event, a command, a step's spawn or despawn, and a write to an owner, a grid or a `WATCHED` entity. */
   onEffect: ((written?: RowView) => void) | undefined
   /** @internal Called before the rules write a field, and before a step writes one of a despawned or `OBSERVED` entity. It may throw. */
   onFieldWrite: ((view: RowView, place: string) => void) | undefined
-  /** @internal Set in the world of a server's room. */
+  /** @internal Set in the world of a server's room, and while a client tries the values of an input. */
   undo: WorldUndo | undefined
   /** @internal Set in the world of a room. */
   policy: WritePolicy | undefined
@@ -163,8 +161,10 @@ export class World implements TableHost {
   rewindTable: ((index: number) => void) | undefined
   readonly #settled: Int32Array
   readonly #dirty: Uint8Array
-  readonly #inputViews: PlayerInputView[] = []
-  readonly #heldViews: PlayerInputView[] = []
+  /** @internal What steps and motions get, by seat. A client replaces those of seats whose inputs it lacks. */
+  readonly inputViews: PlayerInputView[] = []
+  /** @internal */
+  readonly heldViews: PlayerInputView[] = []
 
   constructor(game: CompiledGame, options: WorldOptions = {}) {
     this.game = game
@@ -186,8 +186,8 @@ export class World implements TableHost {
       this.tables.map((table) => [table.type.name, (table.type.grid?.view(this, table) ?? table) as Table]),
     )
     for (let seat = 0; seat <= game.maxPlayers; seat++) {
-      this.#inputViews.push(new classes.input(this, seat))
-      this.#heldViews.push(new classes.held(this, seat))
+      this.inputViews.push(new classes.input(this, seat))
+      this.heldViews.push(new classes.held(this, seat))
       this.setNeutral(seat)
     }
     this.ints[HEADER_NEXT_ID] = 1
@@ -223,13 +223,13 @@ export class World implements TableHost {
   }
 
   inputView(seat: number): PlayerInputView {
-    return (this.observedInputs ?? this.#inputViews)[seat] ?? (this.#inputViews[0] as PlayerInputView)
+    return this.inputViews[seat] ?? (this.inputViews[0] as PlayerInputView)
   }
   heldView(seat: number): PlayerInputView {
-    return this.#heldViews[seat] ?? (this.#heldViews[0] as PlayerInputView)
+    return this.heldViews[seat] ?? (this.heldViews[0] as PlayerInputView)
   }
   usePressed(pressed: Int32Array): void {
-    for (const view of this.#inputViews) view._pressed = pressed
+    for (const view of this.inputViews) view._pressed = pressed
   }
 
   setNeutral(seat: number): void {

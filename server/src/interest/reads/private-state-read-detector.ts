@@ -1,6 +1,6 @@
 /**
- * In development, finds the secrets that a client would need to predict the entities of others: their hidden fields,
- * inputs that are not public, and teams. It computes a tick as the client would, with and without each secret.
+ * In development, finds the secrets that a client would need to predict the entities of others: their hidden fields and
+ * teams, and with `predict: 'own'` the inputs that motions read unannounced. It computes a tick as the client would, with and without each secret.
  */
 import { type CompiledField, type CompiledGame, copyWorld, heldInputOffset } from '@tickmesh/shared/internal'
 import { firstDifference } from './diff-predicted-state.ts'
@@ -16,8 +16,6 @@ interface Secret {
   /** Begins with the place in the game. `tickmesh check` relies on that. */
   readonly lack: string
   readonly remedy: string
-  /** Chooses the fields in which a difference counts. */
-  matters(field: CompiledField): boolean
   /** Returns false if the world has not changed. */
   remove(sight: Sight, ints: Int32Array): boolean
 }
@@ -37,8 +35,7 @@ export class PrivateStateReadDetector {
     this.#game = game
     this.#warn = warn
     this.#outOfView = parts.filter(({ kind }) => kind === 'entities')
-    this.secrets =
-      game.predict === 'own' ? motionInputsOf(game) : [...fieldsOf(game, parts), ...inputsOf(game), ...teamsOf(game)]
+    this.secrets = game.predict === 'own' ? motionInputsOf(game) : [...fieldsOf(game, parts), ...teamsOf(game)]
   }
 
   forget(part: HiddenPart): void {
@@ -63,15 +60,15 @@ export class PrivateStateReadDetector {
     // With 'near', the entities of others are drawn from snapshots, unless they are bodies.
     const isDrawn = ({ index }: { readonly index: number }, owner: number) =>
       game.predict !== 'near' || owner === sight.seat || game.physics?.bodies[index] !== undefined
-    const effectOf = (from: Int32Array, { matters }: Secret) => {
+    const effectOf = (from: Int32Array) => {
       const other = run(from)
-      return other === undefined ? 'throws' : firstDifference(game, isDrawn, right, other, matters)
+      return other === undefined ? 'throws' : firstDifference(game, isDrawn, right, other, isPublic)
     }
     for (const secret of this.secrets) {
       copyWorld(game, seen, lacking)
-      const effect = secret.remove(sight, lacking) ? effectOf(lacking, secret) : undefined
+      const effect = secret.remove(sight, lacking) ? effectOf(lacking) : undefined
       // If the same world gives two results, the step is not deterministic, which the sync test reports.
-      if (effect === undefined || effectOf(seen, secret) !== undefined) continue
+      if (effect === undefined || effectOf(seen) !== undefined) continue
       this.secrets = this.secrets.filter((other) => other !== secret)
       this.#warn(
         isByMotions
@@ -90,29 +87,7 @@ function fieldsOf(game: CompiledGame, parts: readonly HiddenPart[]): Secret[] {
       part,
       lack: `entities.${part.type.name}.fields.${part.field.name} is ${wrapper}`,
       remedy: `If it is no secret, remove ${wrapper}.`,
-      matters: isPublic,
       remove: (sight, ints) => hide(game, part, sight, ints),
-    }
-  })
-}
-
-function inputsOf(game: CompiledGame, hidden = game.levels.filter((level) => !level.isPublic)): Secret[] {
-  return [...new Set(hidden.map(({ name }) => name))].map((name) => {
-    const parts = hidden.filter((level) => level.name === name)
-    const isPrivate = parts.some((level) => level.private)
-    return {
-      lack: `input.${name} is ${isPrivate ? 'a privateInput' : 'no publicInput'}`,
-      remedy: isPrivate
-        ? 'If it is no secret, replace privateInput by publicInput.'
-        : `If it is no secret, declare it as \`${name}: publicInput(…)\`, and otherwise with privateInput.`,
-      // A state that shows a little late, as after a press, is the usual price of a private input.
-      matters: (field) => isPublic(field) && (field.field.smooth || !isPrivate),
-      remove: ({ seat }, ints) =>
-        parts
-          .map(({ index, field }) =>
-            reset(game, ints, heldInputOffset(game, index), field.initial, (other) => other === seat),
-          )
-          .includes(true),
     }
   })
 }
@@ -120,7 +95,17 @@ function inputsOf(game: CompiledGame, hidden = game.levels.filter((level) => !le
 /** The inputs that a motion can read, although `defineGame` has not seen it do so. */
 function motionInputsOf(game: CompiledGame): Secret[] {
   const withheld = game.levels.filter((level) => level.shared && !level.isPublic)
-  return inputsOf(game, withheld)
+  return [...new Set(withheld.map(({ name }) => name))].map((name) => ({
+    lack: `input.${name} is no publicInput`,
+    remedy: `If it is no secret, declare it as \`${name}: publicInput(…)\`, and otherwise with privateInput.`,
+    remove: ({ seat }, ints) =>
+      withheld
+        .filter((level) => level.name === name)
+        .map(({ index, field }) =>
+          reset(game, ints, heldInputOffset(game, index), field.initial, (other) => other === seat),
+        )
+        .includes(true),
+  }))
 }
 
 function teamsOf(game: CompiledGame): Secret[] {
@@ -130,7 +115,6 @@ function teamsOf(game: CompiledGame): Secret[] {
     {
       lack: "ctx.areTeammates knows a team only on its members' clients",
       remedy: 'Keep the team in a public field, too, and compare that.',
-      matters: isPublic,
       remove: ({ seat }, ints) => reset(game, ints, teams.base, 0, (other) => teams.together(ints, seat, other)),
     },
   ]

@@ -31,6 +31,7 @@ export interface NotifierParts {
   readonly features: FeatureRegistry
   readonly graces: GracePeriods
   readonly batching?: TickBatching
+  readonly hasInterest?: boolean
 }
 
 const PAUSED = { t: 'notice', kind: 'paused', message: 'The match is paused.' }
@@ -100,6 +101,7 @@ export class RoomNotifier {
       ...(guest !== undefined && { guest }),
       ...(connection.link.ordered && { holdsInputs: true }),
       ...(maxInputWaitMs > 0 && { maxInputWaitMs }),
+      ...(this.parts.hasInterest && match.game.predict !== 'own' && { hidesInputs: true }),
       ...(view && { sendsView: true }),
       ...(beatMs !== undefined && { beatMs }),
       ...(lacksWebRtc && { lacksWebRtc }),

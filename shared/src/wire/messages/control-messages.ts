@@ -212,6 +212,8 @@ export interface WelcomeMessage {
   readonly created?: PlainObject
   /** True if the client's inputs may hold on this link, so that it can leave out unchanged ones. */
   readonly holdsInputs?: boolean
+  /** True if interest management withholds inputs that this client's steps may read. */
+  readonly hidesInputs?: boolean
   /** True in development: the ids of what steps spawn are mixed (spawn-key.ts). */
   readonly mixesKeys?: boolean
   /** Set in a room with interest management: encrypts the ids of what this seat's steps spawn (opaque-id.ts). */

@@ -265,6 +265,7 @@ const WELCOME: Checks<WelcomeMessage> = {
   standby: optional(isUrls),
   created: optional(isPlainObject),
   holdsInputs: optional(isBoolean),
+  hidesInputs: optional(isBoolean),
   mixesKeys: optional(isBoolean),
   idSecret: optional(Array.isArray),
   sendsView: optional(isBoolean),

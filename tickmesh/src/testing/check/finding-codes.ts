@@ -49,7 +49,7 @@ export type FindingCode =
    */
   | 'HIDDEN_EVENT'
   /**
-   * Clients predict another player's step without a field, input or team that it needs. See
+   * Clients predict another player's step without a field or team that it needs, or a motion without its input. See
    * [secrets of other players](docs/guide/prediction.md#secrets-of-other-players).
    */
   | 'HIDDEN_GUESS'
