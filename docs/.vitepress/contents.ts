@@ -188,6 +188,7 @@ export const parts: readonly Part[] = [
       page('manual/levels.md', 'Levels', 'constant data for each room: who reads it, its costs, the next map'),
       page('manual/physics.md', 'Physics', 'all shapes, joints, groups, rays and limits of bodies'),
       page('manual/interest.md', 'Interest management', 'what each client receives; the bandwidth budget'),
+      page('manual/secrets.md', 'Who sees what', 'viewers, roles, events and ids; testing a secret'),
       page('manual/joining.md', 'Joining', 'addresses, options of `join`, WebSocket or WebRTC, identity, tickets'),
       page('manual/page.md', 'Serving the page', 'headers, iframes, caching, `base`, links and `build.outDir`'),
       page('manual/resting.md', 'Idle rooms', 'when rooms stop ticking, and what keeps them awake'),

@@ -24,6 +24,14 @@ export class IdBlock {
   }
 
   /** Ignores an id of another block. */
+  release(id: number): void {
+    const at = id - this.first
+    if (at < 0 || at >= this.size) return
+    this.#used[at >> 5] = (this.#used[at >> 5] ?? 0) & ~(1 << at)
+    this.left++
+  }
+
+  /** Ignores an id of another block. */
   use(id: number): void {
     const at = id - this.first
     if (at < 0 || at >= this.size || this.isUsed(id)) return

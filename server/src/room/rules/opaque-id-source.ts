@@ -34,6 +34,8 @@ export class OpaqueIdSource implements OpaqueIds {
   /** The first id after all blocks. */
   #end = 1
   readonly #drawnInSteps: number[] = []
+  /** The index in `#counts` and the id of each spawn of the rules in this tick. */
+  readonly #drawnByRules: number[] = []
 
   constructor(match: Match, players: readonly ServerPlayer[]) {
     this.#match = match
@@ -72,8 +74,20 @@ export class OpaqueIdSource implements OpaqueIds {
     for (let attempt = 0; id === 0 || block.isUsed(id) || world.has(id); attempt++)
       id = block.idOf(this.#ofIds.bitsAt(tick, (count << 16) ^ kind, attempt))
     if (phase.isInSteps) this.#drawnInSteps.push(id)
-    else block.use(id)
+    else {
+      block.use(id)
+      this.#drawnByRules.push(kind, id)
+      this.#match.transaction.onUndo(this.#undoDraw)
+    }
     return id
+  }
+
+  /** A call that fails must not change the ids of later spawns. */
+  readonly #undoDraw = (): void => {
+    const id = this.#drawnByRules.pop() ?? 0
+    const kind = this.#drawnByRules.pop() ?? 0
+    this.#counts[2 * kind + 1] = (this.#counts[2 * kind + 1] ?? 1) - 1
+    this.#blocks[Math.floor(kind / this.#match.game.seatRows)]?.release(id)
   }
 
   #count(kind: number, tick: number): number {
@@ -107,6 +121,7 @@ export class OpaqueIdSource implements OpaqueIds {
   }
 
   stored(): void {
+    while (this.#drawnByRules.length > 0) this.#drawnByRules.pop()
     while (this.#drawnInSteps.length > 0) {
       const id = this.#drawnInSteps.pop() ?? 0
       for (let i = 0; i < this.#blocks.length; i++) this.#blocks[i]?.use(id)

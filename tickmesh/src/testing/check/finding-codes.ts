@@ -45,7 +45,7 @@ export type FindingCode =
   | 'STAYS_MISPREDICTED'
   /**
    * A player did not get an event that affects them, because its emitter is hidden, or because it has only a position
-   * in a game with `visible`. See [who gets an event](docs/manual/interest.md#who-gets-an-event).
+   * in a game with `visible`. See [who gets an event](docs/manual/secrets.md#events).
    */
   | 'HIDDEN_EVENT'
   /**
