@@ -4,7 +4,7 @@
  */
 
 /** From this score on, a thing is a habit. */
-export const HABIT_SCORE = 12
+const HABIT_SCORE = 12
 /** A habit outlasts a few occasions without it. */
 const MAX_SCORE = HABIT_SCORE + 4
 

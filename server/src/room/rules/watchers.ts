@@ -84,7 +84,8 @@ export class Watchers {
     const callsDry = hasOnTick && hasActed && !hooks.isOnTickAsync
     const needsDryRun =
       callsDry || sim.context.hasLooked || commands.habitTick >= tick - 1 || timers.runInEachTick(tick)
-    if (++this.#looks > (needsDryRun ? MAX_DRY_LOOKS : MAX_LOOKS)) return false
+    // With secrets, the limit must not depend on what `onTick` has done either.
+    if (++this.#looks > (needsDryRun || this.#hasSecrets ? MAX_DRY_LOOKS : MAX_LOOKS)) return false
     if (needsDryRun && this.#reacts(callsDry)) return false
     if (!hasOnTick || hasActed) return true
     hooks.repeatOnTick()
