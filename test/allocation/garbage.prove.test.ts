@@ -14,15 +14,18 @@ test('a room of 16 players allocates next to nothing for its ticks, timer fields
   expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
 })
 
-test.each([[[]], [['--on-tick']], [['--dry-runs']]])('held, guessed and late ticks allocate next to nothing %j', (args) => {
-  const script = new URL('./open-ticks-garbage-process.ts', import.meta.url)
-  const { bytesPerTick, frames, held, guessed } = measureScript<Record<string, number>>(script, args)
-  expect(frames).toBeGreaterThan(3_000)
-  expect(held).toBeGreaterThan(300)
-  expect(guessed).toBeGreaterThan(80)
-  // A tick takes 54 bytes. A boxed number for each guess would add 19.
-  expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL)
-})
+test.each([[[]], [['--on-tick']], [['--dry-runs']]])(
+  'held, guessed and late ticks allocate next to nothing %j',
+  (args) => {
+    const script = new URL('./open-ticks-garbage-process.ts', import.meta.url)
+    const { bytesPerTick, frames, held, guessed } = measureScript<Record<string, number>>(script, args)
+    expect(frames).toBeGreaterThan(3_000)
+    expect(held).toBeGreaterThan(300)
+    expect(guessed).toBeGreaterThan(80)
+    // A tick takes 54 bytes. A boxed number for each guess would add 19.
+    expect(bytesPerTick).toBeLessThanOrEqual(BYTES_GOAL)
+  },
+)
 
 test('entities that move and ask for their neighbours allocate nothing', () => {
   expect(measureScript<number>(new URL('./neighbours-garbage-process.ts', import.meta.url))).toBeLessThan(64)

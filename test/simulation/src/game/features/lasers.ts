@@ -3,7 +3,7 @@
  * rules must have burnt it there.
  */
 import type { MakeFeature } from '../feature.ts'
-import { LASER_GAP, LASERS, SIZE, TICK_RATE } from '../schema.ts'
+import { LASER_GAP, LASERS, SIZE, type SimWorld, TICK_RATE } from '../schema.ts'
 
 /** The most that any build moves a hero in a tick. */
 const STRIDE = 9
@@ -46,7 +46,8 @@ export const lasers: MakeFeature = (stage) => ({
   ticked({ id, forRules }) {
     // A culprit undoes `onTick` in some ticks, and it then misses a timely hero, too.
     if (stage.has('culprits')) return
-    for (const { x, laser, burnTicks, crossed, crossedTick, owner } of forRules.world.hero) {
+    const world = forRules.world as unknown as SimWorld
+    for (const { x, laser, burnTicks, crossed, crossedTick, owner } of world.hero) {
       // The rules see this position in the next tick.
       if (crossed === 0 || crossed === laser || crossed === laserAt(x)) continue
       const burnTick = burnTicks.at(crossed - 1) ?? 0
