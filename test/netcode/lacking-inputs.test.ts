@@ -166,7 +166,9 @@ describe("a rival's step that reads inputs which are not public", () => {
     expect(await states()).toEqual(new Set(['false,idle,false,0,false,false,false,false,false']))
   })
 
-  it("keeps what the game's own step derives from them, and predicts the player's own part", async () => {
+  it("keeps what the game's own step derives from them, and predicts the player's own part", {
+    tags: ['long'],
+  }, async () => {
     const { match, ann, bob, watch } = await startDojo()
     bob.hold({ weapon: 7 })
     await match.run(300)
@@ -175,7 +177,7 @@ describe("a rival's step that reads inputs which are not public", () => {
     expect((await watch(50, (_shown, _real, { fighter }) => fighter.ownedBy(1)?.hasBow)).at(-1)).toBe(true)
   })
 
-  it('still predicts counters, flags, a fall and events that do not depend on them', async () => {
+  it('still predicts counters, flags, a fall and events that do not depend on them', { tags: ['long'] }, async () => {
     const { match, ann, bob, watch } = await startDojo()
     const beats: boolean[] = []
     ann.room.onEvent('beat', (_, { own, predicted }) => void (own || beats.push(predicted)))
@@ -192,7 +194,7 @@ describe("a rival's step that reads inputs which are not public", () => {
     expect(beats).toEqual([true, true, true])
   })
 
-  it('moves by the public input, and never faster than a guard allows', async () => {
+  it('moves by the public input, and never faster than a guard allows', { tags: ['long'] }, async () => {
     const { match, bob, watch } = await startDojo()
     bob.hold({ run: 1, block: true })
     await match.run(1000)
@@ -210,7 +212,7 @@ describe("a rival's step that reads inputs which are not public", () => {
     }
   })
 
-  it('shows a charge rise, and its one shot only after the release', async () => {
+  it('shows a charge rise, and its one shot only after the release', { tags: ['long'] }, async () => {
     const { match, ann, bob, watch } = await startDojo()
     const told: string[] = []
     ann.room.onEvent('shot', () => void told.push('shot'))
@@ -244,7 +246,7 @@ describe("a rival's step that reads inputs which are not public", () => {
     expect([...shown]).toEqual([true])
   })
 
-  it("keeps the result of a rival's press", async () => {
+  it("keeps the result of a rival's press", { tags: ['long'] }, async () => {
     const { bob, watch } = await startDojo()
     bob.press('dash')
     expect((await watch(400, ({ dashes }) => dashes)).join('')).toMatch(/^0+1+$/)

@@ -48,6 +48,7 @@ import { LateInputTracker } from '../input/late-input-tracker.ts'
 import type { CorrectionSmoothing } from '../interpolation/correction-smoothing.ts'
 import type { ViewStamp } from '../interpolation/interpolation-clock.ts'
 import type { ClientSyncTest } from './client-sync-test.ts'
+import type { InputTrials } from './input-trials.ts'
 import { PredictedDespawns } from './predicted-despawns.ts'
 import { PressTickPredictor } from './press-tick-predictor.ts'
 import { RemoteInputs } from './remote-inputs.ts'
@@ -98,6 +99,9 @@ export interface PredictionOptions {
   readonly onThrow?: ((error: unknown) => void) | undefined
 }
 
+/** The prediction sets `remoteInputs`, which must then see each snapshot. */
+type ReceivedSnapshots = SnapshotSource & { remoteInputs?: RemoteInputs | undefined }
+
 const MAX_INPUT_DELAY_TICKS = 30
 
 const isBlendPair = (int: number, at: number): boolean => at % 2 === 0 && isBlendKey(int)
@@ -124,7 +128,7 @@ export class RollbackPrediction {
   readonly inputDelayTicks: number
   readonly preview: PressPreview | undefined
   /** Undefined unless this client predicts more than its own entities. */
-  readonly remoteInputs: RemoteInputs | undefined
+  readonly #trials: InputTrials | undefined
   readonly #despawns: PredictedDespawns
   #partial: PartialPrediction | undefined
   readonly #game: CompiledGame
@@ -161,7 +165,7 @@ export class RollbackPrediction {
   #reconciledTick = -1
   readonly #late: LateInputTracker
 
-  constructor(game: CompiledGame, seat: number, received: SnapshotSource, options: PredictionOptions) {
+  constructor(game: CompiledGame, seat: number, received: ReceivedSnapshots, options: PredictionOptions) {
     this.#game = game
     this.#snapshots = received
     this.inputDelayTicks = Math.min(
@@ -200,7 +204,8 @@ export class RollbackPrediction {
     // Physics bodies collide without querying the world, so remote entities cannot be skipped then.
     this.#skipRemotes(game.predict === 'own' && seat !== 0 && !game.physics)
     if (game.predict !== 'own' && seat !== 0)
-      this.remoteInputs = new RemoteInputs(game, seat, [this.#sim, this.#tentativeSim])
+      received.remoteInputs = new RemoteInputs(game, seat, [this.#sim, this.#tentativeSim])
+    this.#trials = received.remoteInputs?.trials
     this.inputs = new InputRing(
       game,
       Math.max(HISTORY_TICKS, 2 ** Math.ceil(Math.log2(game.tickRate * INPUT_HISTORY_S))),
@@ -301,7 +306,7 @@ export class RollbackPrediction {
    * input that it lacks, or the entities of others, which stay where the snapshot has them until a step looks at the world.
    */
   #resimulateWithRemotes({ context }: Simulation, tick: number): boolean {
-    const trials = this.remoteInputs?.trials
+    const trials = this.#trials
     if (trials?.isStale) trials.isStale = false
     else if (context.skipsOthers && context.hasLooked) this.#skipRemotes(false)
     else return false
@@ -481,7 +486,7 @@ export class RollbackPrediction {
     saveWorld(this.#sim.world, this.#beforeRollback)
     this.#sim.world.load(snapshot)
     if (predicted !== undefined && this.#isMispredicted(predicted)) this.counts.rollbacks++
-    this.remoteInputs?.trials.refuted.beginRollback(tick, snapshot, this.history.find(tick))
+    this.#trials?.refuted.beginRollback(tick, snapshot, this.history.find(tick))
     this.history.put(tick, snapshot)
     this.#events?.beginPass()
     this.#partial?.beginRollback(tick, this.tick)

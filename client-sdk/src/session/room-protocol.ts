@@ -105,7 +105,6 @@ export class RoomProtocol implements SessionRoom {
     this.outbox = new Outbox(this.session, this.client.counts, welcome)
     this.loop = new RoomLoop(this.client, host, clock, this, welcome, options.hasSample)
     this.ending = new RoomShutdown(this.client, host, this.session, this.outbox, this.loop)
-    this.client.snapshots.remoteInputs = this.client.prediction.remoteInputs
     this.#adaptTo(welcome)
     this.download = game.level?.download({
       send,
