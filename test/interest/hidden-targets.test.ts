@@ -167,7 +167,9 @@ describe("the server's seenBy", () => {
       const { deer, hare, rock, card } = ctx.seenBy(hero).world
       if (ctx.predicting) return
       // The animals that move tell the moment.
-      const ages = [...deer, ...hare].map(({ x, vx }) => (vx ? (x - animals.find((one) => one.vx === vx).x) / vx : 0))
+      const ages = [...deer, ...hare].map(({ x, vx }) =>
+        vx ? (x - (animals.find((one) => 'vx' in one && one.vx === vx)?.x ?? 0)) / vx : 0,
+      )
       const [age = 0] = ages.filter(Boolean)
       const isOneMoment = ages.every((each) => each === 0 || Math.abs(each - age) < 0.03)
       seen = {

@@ -80,7 +80,7 @@ describe('bullets that live for one tick', () => {
   })
 
   it('cause no snapshot if they are hidden', async () => {
-    const visible = (_room: object, _player: object, entity: object) => Reflect.get(entity, 'isSecret') !== true
+    const visible = (_room: object, _player: unknown, entity: object) => Reflect.get(entity, 'isSecret') !== true
     const seen = await shoot({ interest: { grid, visible } }, { ticks: 1, isSecret: true })
     expect(seen).toMatchObject({ drawn: 0, moreFrames: 0 })
   })
@@ -91,7 +91,7 @@ describe('bullets that live for one tick', () => {
       // The card is shown, without its secret, only in the ticks in which a bullet ends.
       card.secret = room.world.bullet.count > 0 ? 0 : 7
     }
-    const visible = (_room: object, _player: object, entity: object) => Reflect.get(entity, 'secret') !== 7
+    const visible = (_room: object, _player: unknown, entity: object) => Reflect.get(entity, 'secret') !== 7
     const { drawn, secrets } = await shoot({ onTick, interest: { grid, visible } }, shot)
     expect(drawn).toBe(SHOTS)
     expect(secrets).not.toContain(7)

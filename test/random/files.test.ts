@@ -64,7 +64,7 @@ it('no recording, journal, copy, crash file or log line has a word of the key', 
   const { host, files } = rig.route()
   const { backup, match } = host.runner.roomNamed('main')
   const isKeyAt = (at) =>
-    new RoomKey(() => words[at++]).derive('x').bitsAt(0, 0, 0) === match.key.derive('x').bitsAt(0, 0, 0)
+    new RoomKey(() => words[at++]).derive('x').bitsAt(0, 0, 0) === match.random.key.derive('x').bitsAt(0, 0, 0)
   const key = words.slice(words.findIndex((_, at) => isKeyAt(at))).slice(0, 8)
   const copies = [backup.keyframe('for-standby'), file.keyframe].flatMap(({ about, journal, session }) => [
     about,

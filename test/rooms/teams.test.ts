@@ -141,7 +141,8 @@ describe('a teamOnly field', () => {
     expect(lives()).toEqual(['10,20', '10,20', '30', '40'])
     expect(ann.state('pet')).toHaveLength(1)
     match.room.call(() => {
-      match.room.sendToViewers(match.room.world.hero.ownedBy(1), 'said', { line: 'hero' })
+      for (const hero of match.room.world.hero)
+        if (hero.owner === 1) match.room.sendToViewers(hero, 'said', { line: 'hero' })
       match.room.sendToViewers(match.room.world.pet.at(0), 'said', { line: 'pet' })
       player(2).team = 8
     })

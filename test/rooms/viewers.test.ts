@@ -97,11 +97,12 @@ describe('several centres', () => {
         viewer?.seat === 1 ? { x: 4000, y: 0, viewRadius: 500 } : undefined,
       ],
     })
-    const rats = []
-    await act((room) => rats.push(room.spawn('rat'), room.spawn('rat', { x: 1050 })))
+    await act((room) => [room.spawn('rat'), room.spawn('rat', { x: 1050 })])
     const seen: number[] = []
     for (const gap of [550, 500, 590, 610]) {
-      await act((room) => say(room, Object.assign(rats[0], { x: 4000 + gap }), `${gap}`))
+      await act((room) => {
+        for (const rat of room.world.rat) if (rat.x !== 1050) say(room, Object.assign(rat, { x: 4000 + gap }), `${gap}`)
+      })
       seen.push(ann.state('rat').length)
     }
     expect(seen).toEqual([1, 2, 2, 1])
@@ -127,7 +128,7 @@ describe('room.sendToViewers', () => {
     await act((room) => say(room, room.spawn('rat', { x: 1050 }), 'spawned'))
     await act((room) => say(room, Object.assign(room.world.rat.at(0), { x: 2050 }), 'moved'))
     await act((room) => {
-      const [rat, hero] = [room.world.rat.at(0), room.world.hero.ownedBy(2)]
+      const [rat, hero] = [room.world.rat.at(0), room.world.hero.ownedBy(2) ?? expect.fail()]
       room.despawn(rat)
       room.despawn(hero)
       say(room, rat, 'despawned')
@@ -138,7 +139,7 @@ describe('room.sendToViewers', () => {
   it('reaches the owner, obeys `visible` and `always`, and keeps its place among other messages', async () => {
     const { act, heard } = await castle({ visible: () => false, always: ['wall'] })
     await act((room) => {
-      say(room, room.world.hero.ownedBy(1), 'own')
+      say(room, room.world.hero.ownedBy(1) ?? expect.fail(), 'own')
       room.broadcast('said', { line: 'all' })
       say(room, room.spawn('rat', { x: 1000 }), 'hidden')
       say(room, room.spawn('wall'), 'always')

@@ -21,7 +21,7 @@ export class AudienceFinder {
   private readonly setup: CompiledInterest
   private readonly sources: WitnessSources
   private readonly viewers: EntityViewers
-  private readonly witnesses: LifetimeWitnesses
+  readonly witnesses: LifetimeWitnesses
   /** The parts of `audience`. */
   private readonly hearers: Int32Array
   private readonly named: readonly Int32Array[]

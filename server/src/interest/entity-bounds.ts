@@ -42,7 +42,7 @@ export class EntityBoundsReader implements ExtentBox {
 }
 
 /** Writes a number, or an entity's value of a numeric field, to `out[at]`. */
-export function readNumber(from: CompiledField | number, entity: View, out: Float64Array, at: number): void {
+function readNumber(from: CompiledField | number, entity: View, out: Float64Array, at: number): void {
   if (typeof from === 'number') out[at] = from
   else if (from.field.kind === 'float32') out[at] = entity.floats[from.offset + entity.row] ?? 0
   else out[at] = (entity.ints[from.offset + entity.row] ?? 0) * from.field.step

@@ -43,21 +43,19 @@ export interface InterestSources extends Omit<WitnessSources, 'warn'> {
 export class Interest implements SeatViews {
   readonly setup: CompiledInterest
   readonly audiences: EventAudiences
-  readonly witnesses: LifetimeWitnesses
   /** The events for the client of the last `fill`. */
   readonly events: EventFilter
   /** For each entity type: 1 if clients must not predict the movement of its entities between updates. */
   readonly plainTypes: Uint8Array
   /** What the codec needs for the client of the last `fill`: its part of the world, and the two worlds to read it from. */
-  readonly part: BodyPart
-  readonly baseline: Int32Array
-  readonly visible: Int32Array
+  readonly part: BodyPart & Pick<FilteredWorld, 'baseline' | 'current'>
   /**
    * The main parts of the snapshot messages that were encoded in this tick. Clients that see the same can share such a part.
    */
   readonly bodies: SnapshotBodyCache
   readonly onlookers: EntityViewers
   readonly scope: InterestSources['scope']
+  private readonly witnesses: LifetimeWitnesses
   private readonly filteredWorld: FilteredWorld
   private readonly history: InterestSources['history']
   private readonly deadReckoning: DeadReckoningCache
@@ -101,8 +99,6 @@ export class Interest implements SeatViews {
     const past = this.viewsIn(history)
     this.filteredWorld = new FilteredWorld(setup, this.prioritizer, history, this.deadReckoning, past)
     this.part = this.filteredWorld
-    this.baseline = this.filteredWorld.baseline
-    this.visible = this.filteredWorld.current
     this.rewindCache = new RewindCache(past, setup.game)
     this.bodies = new SnapshotBodyCache(setup.game.seatRows, this.finder, this.events)
   }

@@ -37,7 +37,7 @@ export function makeInterest(
   }
   const errors = new InterestErrorLog(world, options)
   const interest = new Interest(codecs.encoder.layout, rule, { ...sources, events, world, warn, errors })
-  world.witness = interest.witnesses
+  world.witness = interest.audiences.finder.witnesses
   sim.context.audiences = interest.audiences
   if (development && rule.hears === undefined)
     interest.audiences.finder.onMissed = missedEventWarning((message) =>

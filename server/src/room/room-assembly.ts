@@ -214,7 +214,7 @@ function assembleInterest(core: CoreParts, codecs: GameCodecs, rule: UntypedInte
     watchedTicks: watchedTicksOf(match),
   })
   if (rule.visible !== undefined) lifetimes.secretTypes.set(interest.setup.tables.map(({ always }) => (always ? 0 : 1)))
-  lifetimes.witnesses = interest.witnesses
+  lifetimes.witnesses = interest.audiences.finder.witnesses
   events.audiences = interest.audiences
   states.add(new ReplicatedAudiences(match, interest.audiences))
   return interest

@@ -161,7 +161,7 @@ export class InterestLab {
         },
       },
     })
-    world.witness = this.interest.witnesses
+    world.witness = this.interest.audiences.finder.witnesses
     this.sim.context.audiences = this.interest.audiences
     this.plainTypes = this.interest.plainTypes
     for (let seat = 1; seat <= SEATS; seat++) {
@@ -252,7 +252,7 @@ export class InterestLab {
     if (chance(0.05)) sim.context.emit('note', { n: this.tick % 1000 })
     sim.settle()
     this.history.put(this.tick, sim.world.ints)
-    this.interest.witnesses.endTick(this.tick)
+    this.interest.audiences.finder.witnesses.endTick(this.tick)
   }
 
   private changeTeams(): void {
@@ -301,11 +301,11 @@ export class InterestLab {
     client.viewer = viewer
     client.fresh = false
     interest.fill(viewer, baselineTick, (tick * 1000) / 60, false)
-    const baseline = baselineTick < 0 ? undefined : interest.baseline
+    const baseline = baselineTick < 0 ? undefined : interest.part.baseline
     const input: BodyInput = {
       baseline,
       baselineTick: baselineTick < 0 ? tick : baselineTick,
-      current: interest.visible,
+      current: interest.part.current,
       tick,
       heldAt: (at) => history.find(at),
       events: interest.events,
@@ -314,7 +314,7 @@ export class InterestLab {
     }
     this.onBody(input)
     const body = encoder.encodeBody(input).slice()
-    const tail = encoder.encodeTail(client.seat, baseline, interest.visible).slice()
+    const tail = encoder.encodeTail(client.seat, baseline, interest.part.current).slice()
     interest.sent(viewer, body.length + tail.length + 10)
     client.bytes += body.length + tail.length + 10
     client.sent.push(tick)

@@ -77,7 +77,8 @@ export class Simulation {
   /** @internal */
   gate: StepGate | undefined
   readonly #predicting: boolean
-  readonly #guard: DeterminismGuard | undefined
+  /** @internal */
+  readonly guard: DeterminismGuard | undefined
   readonly #bodies: BodyStepper | undefined
   readonly #propagator: Propagator | undefined
   readonly #stepRows = (index: number, from: number, to: number): void => this.#stepTable(index, from, to)
@@ -107,7 +108,7 @@ export class Simulation {
     this.actAsRules()
     this.#bodies = game.physics?.stepperFor(this.world, this.context)
     this.#propagator = game.attachments?.carrierFor(this)
-    this.#guard = options.guard
+    this.guard = options.guard
   }
 
   /**
@@ -205,7 +206,7 @@ export class Simulation {
     running.physicsRevision = this.world.physicsRevision
     phase.isInSteps = true
     try {
-      if (this.#guard) this.#guard.run(steps, this.world)
+      if (this.guard) this.guard.run(steps, this.world)
       else steps()
     } finally {
       running.physicsRevision = outer

@@ -13,6 +13,8 @@ import { GO_ON, LOOK, SeenPath, WAIT } from './seen-path.ts'
 const MIN_TICKS = 2
 
 export class CatchUpPace {
+  /** By seat, while its catch-up pauses for a look of the watchers: its next late tick. Otherwise -1. */
+  readonly pausedTicks: Int32Array
   private readonly sim: Simulation
   private readonly commands: { readonly hasUnpromptedCommands: boolean }
   private readonly hasTickCode: boolean
@@ -23,9 +25,14 @@ export class CatchUpPace {
   constructor(sim: Simulation, rules: UntypedRules, commands: CatchUpPace['commands'], maxWaitMs: number) {
     const { game } = sim
     this.sim = sim
+    this.pausedTicks = new Int32Array(sim.game.seatRows).fill(-1)
     this.commands = commands
     this.hasTickCode = Boolean(rules.onTick ?? game.step) || Object.keys(rules.timers ?? {}).length > 0
     this.openTicks = Math.ceil(((maxWaitMs + NEUTRAL_HOLD_MS) * game.tickRate) / 1000) + 2
+  }
+
+  isPaused(seat: number): boolean {
+    return (this.pausedTicks[seat] ?? -1) >= 0
   }
 
   /** True if code runs that may compare an entity's position. */
@@ -73,7 +80,8 @@ export class CatchUpPace {
   }
 
   /** Puts the entities of a paused seat where the control of a dry run needs them. */
-  moveToControl({ entities, count, seat, pausedTick }: OpenTicks): void {
+  moveToControl({ entities, count, seat }: OpenTicks): void {
+    const pausedTick = this.pausedTicks[seat] ?? -1
     for (let i = 0; i < count; i++) {
       const entity = entities[i] as SavedEntity
       if (entity.fromTick <= pausedTick && entity.belongsTo(seat)) entity.seen?.moveToControl(this.sim.world)

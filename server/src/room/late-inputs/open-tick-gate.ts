@@ -22,6 +22,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { CatchUpPace } from './catch-up-pace.ts'
 import { InputReaders } from './input-readers.ts'
+import { LookingTypes } from './looking-types.ts'
 import type { OpenTicks } from './open-ticks.ts'
 import { OpenTicksBackup } from './open-ticks-backup.ts'
 import type { PredictedTicks } from './predicted-ticks.ts'
@@ -43,10 +44,7 @@ export class OpenTickGate implements StepGate {
   isAskedForInputs = false
   /** True while all entities but the stepping one are `WATCHED`. */
   isWatching = false
-  /** By entity type: 1 once one of its steps has got the present world. */
-  readonly looks: Uint8Array
-  /** The entity type that steps in the present tick. Between those steps, it is beyond the last type. */
-  steppingType: number
+  readonly looks: LookingTypes
   private readonly sim: Simulation
   readonly readers: InputReaders
   private readonly pace: CatchUpPace
@@ -69,8 +67,7 @@ export class OpenTickGate implements StepGate {
     this.seats = Array.from({ length: sim.game.seatRows })
     this.backups = this.seats.map(() => new OpenTicksBackup())
     this.moved = new Uint8Array(Math.max(0, ...sim.game.entities.map(({ columns }) => columns)))
-    this.looks = new Uint8Array(sim.game.entities.length + 1)
-    this.steppingType = sim.game.entities.length
+    this.looks = new LookingTypes(sim.game.entities.length)
     this.readers = new InputReaders(sim)
     sim.gate = sim.context.gate = this
     sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
@@ -89,7 +86,7 @@ export class OpenTickGate implements StepGate {
   end(): void {
     const { seats } = this
     this.endLateTick()
-    this.steppingType = this.sim.game.entities.length
+    this.looks.stepping = this.sim.game.entities.length
     for (let seat = 1; seat < seats.length; seat++) seats[seat]?.endTick(this.sim.world)
   }
 
@@ -114,13 +111,8 @@ export class OpenTickGate implements StepGate {
     for (const open of late === undefined ? this.seats : [late]) if (open) this.backups[open.seat]?.restore(open)
   }
 
-  /** The running step gets the present world. */
-  noteLook(): void {
-    this.looks[this.steppingType] = 1
-  }
-
   onLook(): void {
-    this.noteLook()
+    this.looks.note()
     this.watchOthers()
   }
 

@@ -30,8 +30,6 @@ export class OpenTicks {
   isCatchingUp = false
   /** True while the newest ticks are postponed. */
   isBehind = false
-  /** While the catch-up pauses for a look of the watchers: its next late tick. Otherwise -1. */
-  pausedTick = -1
   /** The first `count` are the entities that go back. */
   readonly entities: (SavedEntity | undefined)[] = []
   count = 0
@@ -46,10 +44,6 @@ export class OpenTicks {
 
   constructor(seat: number) {
     this.seat = seat
-  }
-
-  get isPaused(): boolean {
-    return this.pausedTick >= 0
   }
 
   find(view: View): SavedEntity | undefined {
@@ -75,12 +69,8 @@ export class OpenTicks {
   /** Call this before an open tick changes the entity. */
   prepare(entity: SavedEntity, presentTick: number): void {
     if (!entity.isSaved) entity.row.save()
-    else this.mergeWrites(entity, presentTick)
+    else mergeWrites(this, entity, presentTick)
     entity.isSaved = entity.isMerged = true
-  }
-
-  private mergeWrites(entity: SavedEntity, tick: number): void {
-    if (entity.isSaved && !entity.row.mergeWrites(tick, this.fromTick)) this.mustClose = true
   }
 
   /** Call this afterwards. Returns whether the entity has changed. */
@@ -103,7 +93,7 @@ export class OpenTicks {
         this.mustClose ||= this.areLinked && entity.isSaved
         entity.isSaved = entity.isBehind = false
         hasLost = true
-      } else if (!entity.isMerged) this.mergeWrites(entity, world.tick + 1)
+      } else if (!entity.isMerged) mergeWrites(this, entity, world.tick + 1)
       entity.isMerged = false
       if (entity.isSaved) entity.row.keepBlocks(world, this.fromTick)
     }
@@ -112,7 +102,7 @@ export class OpenTicks {
 
   /** Puts the entities back to before the first open tick. Returns false, and changes nothing, if it is too late for that. */
   takeBack(world: World, presentTick: number): boolean {
-    this.mergeAllWrites(presentTick)
+    mergeAllWrites(this, presentTick)
     if (this.mustClose) return false
     this.shownHash = this.hashShown()
     for (let i = 0; i < this.count; i++) {
@@ -122,23 +112,6 @@ export class OpenTicks {
     this.isCatchingUp = true
     this.close()
     return true
-  }
-
-  private mergeAllWrites(presentTick: number): void {
-    for (let i = 0; i < this.count; i++) {
-      const entity = this.entities[i] as SavedEntity
-      if (entity.belongsTo(this.seat)) this.mergeWrites(entity, presentTick)
-      else this.mustClose ||= this.areLinked && entity.isSaved
-    }
-  }
-
-  /** Revokes a postponement of this tick of the room, unless other code has built on the open ticks meanwhile. */
-  resume(presentTick: number): void {
-    this.mergeAllWrites(presentTick)
-    if (this.mustClose) return
-    if (this.fromTick < 0) return this.close()
-    this.isBehind = false
-    for (let i = 0; i < this.count; i++) (this.entities[i] as SavedEntity).isBehind = false
   }
 
   /** Call this after the last late tick. Returns whether the public state differs from the one that was taken back. */
@@ -197,4 +170,25 @@ export function sortForSteps({ entities, count }: OpenTicks): void {
 
 function stepsAfter(a: SavedEntity, b: SavedEntity): boolean {
   return a.type === b.type ? a.view.id > b.view.id : a.type.index > b.type.index
+}
+
+/** Revokes a postponement of this tick of the room, unless other code has built on the open ticks meanwhile. */
+export function revokePostponement(open: OpenTicks, presentTick: number): void {
+  mergeAllWrites(open, presentTick)
+  if (open.mustClose) return
+  if (open.fromTick < 0) return open.close()
+  open.isBehind = false
+  for (let i = 0; i < open.count; i++) (open.entities[i] as SavedEntity).isBehind = false
+}
+
+function mergeAllWrites(open: OpenTicks, presentTick: number): void {
+  for (let i = 0; i < open.count; i++) {
+    const entity = open.entities[i] as SavedEntity
+    if (entity.belongsTo(open.seat)) mergeWrites(open, entity, presentTick)
+    else open.mustClose ||= open.areLinked && entity.isSaved
+  }
+}
+
+function mergeWrites(open: OpenTicks, entity: SavedEntity, tick: number): void {
+  if (entity.isSaved && !entity.row.mergeWrites(tick, open.fromTick)) open.mustClose = true
 }

@@ -15,7 +15,6 @@ import {
 import { firstListing, type KeptListing, seatsOf } from '../api/room-listing.ts'
 import { AttributeSet } from './attribute-set.ts'
 import { ReleaseLog } from './release-log.ts'
-import type { RoomKey } from './room-key.ts'
 import type { RoomOptions } from './room-options.ts'
 import { RoomRandom } from './room-random.ts'
 import { RoomTimerReads } from './room-timer-reads.ts'
@@ -58,13 +57,10 @@ export class Match {
   readonly sim: Simulation
   readonly transaction: Transaction
   readonly writes: RoomWritePolicy
-  /** Only in development. */
-  readonly determinism: DeterminismGuard | undefined
   readonly history: WorldHistory
   readonly lifetimes: HistoryLifetimes
   readonly origins: ShotOriginValidator
   private readonly releases: ReleaseLog | undefined
-  readonly key: RoomKey
   readonly random: RoomRandom
   readonly attributes: AttributeSet
   readonly window: RewindWindow = { oldestView: 0, oldestKept: 0 }
@@ -89,13 +85,11 @@ export class Match {
     const { development, key, publicSeed, syncTest, maxRewindMs, created } = options
     this.game = game
     this.seeds = { publicSeed }
-    this.key = key
     this.random = new RoomRandom(key)
     this.maxRewindTicks = Math.floor((maxRewindMs * game.tickRate) / 1000)
     this.keptTicks = Math.max(this.maxRewindTicks, 64) + 2 * game.ticksPerSnapshot + 2
     this.history = new WorldHistory(this.keptTicks + staleTicks, game)
     const guard = development ? new DeterminismGuard() : undefined
-    this.determinism = guard
     const events = new PackedEventLog(game)
     const secrets = this.random.steps
     this.sim = new Simulation(game, { side: 'server', development, guard, snapshots: this.history, events, secrets })

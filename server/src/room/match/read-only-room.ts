@@ -16,20 +16,20 @@ export class ReadOnlyRoom implements ReadOnlyScope {
   }
 
   enter(): void {
-    const { sim, determinism } = this.#match
+    const { sim } = this.#match
     this.#wasInSteps = phase.isInSteps
     this.#hadReadTimeLeft = sim.world.timerReads?.hasReadTimeLeft === true
     // Only writes outside of steps reach the transaction, which refuses them.
     phase.isInSteps = false
     phase.isInInterest = true
-    if (determinism !== undefined) determinism.isSuspended = true
+    if (sim.guard !== undefined) sim.guard.isSuspended = true
   }
 
   leave(): void {
-    const { sim, determinism } = this.#match
+    const { sim } = this.#match
     phase.isInSteps = this.#wasInSteps
     phase.isInInterest = false
-    if (determinism !== undefined) determinism.isSuspended = false
+    if (sim.guard !== undefined) sim.guard.isSuspended = false
     if (sim.world.timerReads !== undefined) sim.world.timerReads.hasReadTimeLeft = this.#hadReadTimeLeft
   }
 

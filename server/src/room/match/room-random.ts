@@ -21,6 +21,7 @@ export interface RepeatedDraws {
 }
 
 export class RoomRandom {
+  readonly key: RoomKey
   readonly steps: SecretDraws
   readonly #ofSteps: KeyedHash
   readonly #ofRules: KeyedHash
@@ -31,6 +32,7 @@ export class RoomRandom {
   #repeated: RepeatedDraws | undefined = undefined
 
   constructor(key: RoomKey) {
+    this.key = key
     this.#ofRules = key.derive('rules')
     this.#ofSteps = key.derive('steps')
     this.steps = new SecretDraws(this.#ofSteps)

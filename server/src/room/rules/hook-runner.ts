@@ -9,9 +9,9 @@ import { DepartedPlayerGuard, LateCallError } from '../api/departed-player-guard
 import type { Match, Occasion } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
-import { BackOff } from './back-off.ts'
 import { returnedFunctionError, roomEndedBeforeHookError, wroteBeforeAwaitError } from './call-errors.ts'
 import { FailedCalls, type FailureDetails } from './failed-calls.ts'
+import { OnTickCaller } from './on-tick-caller.ts'
 import { PendingAsyncHooks } from './pending-async-hooks.ts'
 import type { RulesDiagnostics } from './rules-diagnostics.ts'
 
@@ -54,23 +54,18 @@ export class HookRunner {
   /** The player and the options of the call that is on the stack. */
   player: ServerPlayer | undefined = undefined
   callOptions: CallOptions | undefined = undefined
-  /** The last tick in which `onTick` has written, drawn a random number, thrown, or returned a promise. */
-  onTickActedIn = -1
-  /** True if its last call has returned a promise. */
-  isOnTickAsync = false
+  readonly onTick: OnTickCaller
   readonly calls = new PendingAsyncHooks()
   /** Gets each message of the game while a console looks at the room. `who` is a seat, or else names several players. */
   tap: ((way: 'from' | 'to', who: number | string, name: string, values: unknown) => void) | undefined = undefined
   private readonly options: RoomOptions
   private readonly match: Match
   private readonly handle: { wake(): void }
-  private readonly backOff: BackOff<'onTick'>
   /** Continues each `async` rule whose promise has settled, in that order. */
   private readonly due: (() => void)[] = []
   private hasEnded = false
   /** In development: where the call on the stack has first written. */
   private firstWrite: Error | undefined
-  readonly runOnTick = (): unknown => this.rules.onTick?.(this.room)
 
   constructor(
     rules: UntypedRules,
@@ -86,7 +81,7 @@ export class HookRunner {
     this.failures = new FailedCalls(options)
     this.match = match
     this.handle = handle
-    this.backOff = new BackOff(match.game.tickRate)
+    this.onTick = new OnTickCaller(this, match)
     const { listeners } = match.transaction
     listeners.onDurableChange = () => this.callOptions?.onDurableChange?.()
     listeners.onEntityWrite = (owner) => this.checkSeat(owner, 'a write to an entity')
@@ -182,40 +177,6 @@ export class HookRunner {
     const message = `the room ended or moved while rules.${name} was waiting, so the function that it returned does not run. Use room.effect for what must not get lost.`
     const { id: room, log } = this.options
     log({ level: 'warn', event: 'hook-outlived-room', message, room, ...(player && { player: player.id }) })
-  }
-
-  onTick(): void {
-    this.calls.hasUnloggedCall = false
-    this.repeatOnTick()
-  }
-
-  /** Calls `onTick` once more in this tick, unless it is left out after a throw. */
-  repeatOnTick(): void {
-    if (this.rules.onTick === undefined) return
-    const { transaction, random, tick } = this.match
-    if (this.backOff.waits('onTick', tick)) return
-    const { writes } = transaction
-    const { drawn } = random
-    this.callOnTick(this.runOnTick)
-    if (transaction.writes !== writes || random.drawn !== drawn || this.isOnTickAsync || this.backOff.has('onTick'))
-      this.onTickActedIn = tick
-  }
-
-  private callOnTick(run: () => unknown): void {
-    try {
-      const result = this.transact(undefined, run)
-      this.isOnTickAsync = result instanceof Promise
-      if (result instanceof Promise) this.deferOnTick(result)
-      else this.backOff.forget('onTick')
-    } catch (error) {
-      this.backOff.threw('onTick', this.match.tick)
-      this.failed('onTick', error, undefined)
-    }
-  }
-
-  // A function of its own: with its closure, `callOnTick` would allocate memory in every tick.
-  private deferOnTick(promise: Promise<unknown>): void {
-    this.defer(promise, { name: 'onTick', resume: (continuation) => this.callOnTick(continuation) })
   }
 
   /** Calls a function such as `onLeave`, whose occasion does not return. If it throws, it is undone and reported. */

@@ -8,7 +8,7 @@ import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inp
 import { LateReads } from '../late-inputs/late-reads.ts'
 import { LaterWrites } from '../late-inputs/later-writes.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
-import { OpenTicks, runsInTick, sortForSteps } from '../late-inputs/open-ticks.ts'
+import { OpenTicks, revokePostponement, runsInTick, sortForSteps } from '../late-inputs/open-ticks.ts'
 import { PredictedTicks } from '../late-inputs/predicted-ticks.ts'
 import type { SavedEntity } from '../late-inputs/saved-entity.ts'
 import { GO_ON, LOOK } from '../late-inputs/seen-path.ts'
@@ -150,11 +150,11 @@ export class LateTickRunner {
   /** Unless the seat `mayPass`, its next late tick stays postponed, and ends the catch-up for this tick. */
   private resume(player: ServerPlayer, mayPass: boolean): void {
     const open = player.input.wait?.open
-    if (!open?.isPaused) return
-    const fromTick = open.pausedTick
-    open.pausedTick = this.firstTick = -1
+    if (open === undefined || !this.pace.isPaused(open.seat)) return
+    const fromTick = this.pace.pausedTicks[open.seat] ?? -1
+    this.pace.pausedTicks[open.seat] = this.firstTick = -1
     this.pace.endPause(open, fromTick - 1, mayPass)
-    if (mayPass) open.resume(this.match.tick)
+    if (mayPass) revokePostponement(open, this.match.tick)
     this.catchUp(player, open, fromTick)
   }
 
@@ -175,7 +175,7 @@ export class LateTickRunner {
     const { sim, origins, tick: presentTick } = match
     const worldTick = sim.world.tick
     sim.events.begin(presentTick, gate.lateEvents)
-    for (let tick = fromTick; tick < presentTick && !open.isPaused && !match.isOver; tick++) {
+    for (let tick = fromTick; tick < presentTick && !pace.isPaused(seat) && !match.isOver; tick++) {
       sim.inputs.clear()
       const inputTick = input.resolveTick(tick, seat, sim)
       if (open.kind === 'postponed') break
@@ -186,11 +186,11 @@ export class LateTickRunner {
       origins.forget()
       const need = pace.advance(open, tick)
       if (need !== GO_ON) gate.postpone(open, tick + 1)
-      if (need === LOOK) open.pausedTick = tick + 1
+      if (need === LOOK) pace.pausedTicks[seat] = tick + 1
     }
     gate.lateEvents = sim.events.count(presentTick)
     sim.world.tick = worldTick
-    if (open.isPaused) this.pausedSeats++
+    if (pace.isPaused(seat)) this.pausedSeats++
     // Reporting late ticks that have moved nothing would reveal that a hidden field keeps their player awake.
     else if (open.caughtUp() && this.wentFar[seat] === 1) this.mayJump = true
   }

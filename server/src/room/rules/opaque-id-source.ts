@@ -40,9 +40,9 @@ export class OpaqueIdSource implements OpaqueIds {
   constructor(match: Match, players: readonly ServerPlayer[]) {
     this.#match = match
     this.#players = players
-    this.#ofSeats = match.key.derive('id-secrets')
-    this.#ofIds = match.key.derive('ids')
-    this.#ofBlocks = match.key.derive('id-blocks')
+    this.#ofSeats = match.random.key.derive('id-secrets')
+    this.#ofIds = match.random.key.derive('ids')
+    this.#ofBlocks = match.random.key.derive('id-blocks')
     this.#counts = new Int32Array(2 * match.game.entities.length * match.game.seatRows)
   }
 

@@ -67,7 +67,7 @@ export class Watchers {
   beginTick(): void {
     const { hooks, match } = this.#parts
     this.#looks = 0
-    if (hooks.onTickActedIn === match.tick) this.#onTickActs.note(0, match.tick)
+    if (hooks.onTick.actedInTick === match.tick) this.#onTickActs.note(0, match.tick)
   }
 
   /** Shows the positions of the seats that are paused. Returns false if they must stay there for the rest of the tick. */
@@ -76,20 +76,20 @@ export class Watchers {
     const { sim, tick } = match
     const hasOnTick = hooks.rules.onTick !== undefined
     const actsOften = this.#onTickActs.has(0, tick)
-    const hasActed = actsOften || hooks.onTickActedIn === tick
+    const hasActed = actsOften || hooks.onTick.actedInTick === tick
     // A dry run could leave the author's own variables wrong, so the seat rather waits for the next call. But with
     // secrets, that wait would tell its player in which ticks `onTick` acts.
-    if (hasActed && !actsOften && (!this.#hasSecrets || hooks.isOnTickAsync)) return false
+    if (hasActed && !actsOften && (!this.#hasSecrets || hooks.onTick.isAsync)) return false
     // What an `async` function has started cannot be undone, and its writes come too late to be compared.
-    const callsDry = hasOnTick && hasActed && !hooks.isOnTickAsync
+    const callsDry = hasOnTick && hasActed && !hooks.onTick.isAsync
     const needsDryRun =
       callsDry || sim.context.hasLooked || commands.habitTick >= tick - 1 || timers.runInEachTick(tick)
     // With secrets, the limit must not depend on what `onTick` has done either.
     if (++this.#looks > (needsDryRun || this.#hasSecrets ? MAX_DRY_LOOKS : MAX_LOOKS)) return false
     if (needsDryRun && this.#reacts(callsDry)) return false
     if (!hasOnTick || hasActed) return true
-    hooks.repeatOnTick()
-    if (hooks.onTickActedIn === tick) sim.settle()
+    hooks.onTick.call()
+    if (hooks.onTick.actedInTick === tick) sim.settle()
     return true
   }
 
@@ -105,7 +105,7 @@ export class Watchers {
     this.#begin()
     const { seats } = this.#gate
     for (let seat = 1; seat < seats.length; seat++)
-      if (seats[seat]?.isPaused) this.#pace.moveToControl(seats[seat] as OpenTicks)
+      if (seats[seat] !== undefined && this.#pace.isPaused(seat)) this.#pace.moveToControl(seats[seat] as OpenTicks)
     this.#runDry(reaction, callsOnTick)
     const isFound = reaction.isFound(transaction.world.savedWorld)
     this.#undo()
@@ -138,7 +138,7 @@ export class Watchers {
     const { drawn } = random
     counts.fill(0)
     timers.runInEachTick(tick, this.#callDry)
-    if (callsOnTick) this.#callDry(hooks.runOnTick)
+    if (callsOnTick) this.#callDry(hooks.onTick.run)
     this.#stepDry()
     for (let i = 0; i < sim.commands.length; i++) this.#count(COMMANDS + (sim.commands[i]?.index ?? 0))
     commands.runHabitual(this.#callDry)
@@ -176,7 +176,7 @@ export class Watchers {
     for (let index = 0; index < world.tables.length; index++)
       game.entities[index]?.timers?.beginTick(world.ints, world.tick - 1)
     for (let index = 0; index < world.tables.length; index++)
-      if (this.#gate.looks[index] === 1 || this.#parts.commands.habitualSenders[index] === 1)
+      if (this.#gate.looks.has(index) || this.#parts.commands.habitualSenders[index] === 1)
         this.#stepTable(world.table(index))
     if (game.step === undefined) return
     context.actFor(0, 0)

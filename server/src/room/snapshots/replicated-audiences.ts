@@ -10,7 +10,7 @@ import { table } from '../state/replicated-table.ts'
 import { COUNT } from '../state/state-change-validators.ts'
 
 /** The audiences of some events of a tick, from number `first` on. */
-interface AudienceRow {
+export interface AudienceRow {
   readonly tick: number
   readonly first: number
   /** How many integers each audience takes. */

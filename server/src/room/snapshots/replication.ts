@@ -306,9 +306,9 @@ export class Replication {
       snapshots.ackTick = body.tick
       return interest.sent(viewer, 0)
     }
-    body.baseline = baselineTick === FULL ? undefined : interest.baseline
+    body.baseline = baselineTick === FULL ? undefined : interest.part.baseline
     body.baselineTick = baselineTick === FULL ? body.tick : baselineTick
-    body.current = interest.visible
+    body.current = interest.part.current
     body.plainTypes = own ?? this.plainTypes
     // A client that computes some movement wrongly needs its own encoding.
     let end = own === undefined ? interest.bodies.copy(this.memory.bytes, BODY_AT) : -1
