@@ -26,7 +26,8 @@ export function knowledgeOf(person: MultiRoomTestPlayer): Record<string, unknown
 function entitiesOf(game: Game, world: object): Record<string, unknown> {
   const known: Record<string, unknown> = {}
   for (const { name, grid } of game.entities) {
-    if (grid === undefined) known[`state('${name}')`] = entityStates(game, world, name, 'client')
+    if (grid === undefined)
+      for (const entity of entityStates(game, world, name, 'client')) known[`view.${name}.get(${entity.id})`] = entity
     else if (grid.cell.visibility !== 'server') known[`the grid ${name}`] = cellsOf(Reflect.get(world, name))
   }
   return known
