@@ -28,6 +28,13 @@ const FIELD_EIGHTHS = 18
 /** Estimated size of an updated entity, in eighths of a bit, without its fields. */
 const ROW_EIGHTHS = 16
 
+/** Returns the state of an entity for a client whose flags change otherwise than the true ones. `eighths` is its `bits`. */
+export function stateFor(state: number, eighths: number, looksChanged: boolean): number {
+  if (state === MOVED) return state
+  if (looksChanged) return CHANGED
+  return eighths === ROW_EIGHTHS ? CLEAN : DIFFERS
+}
+
 /** What clients show now of an older snapshot. Entities have the same indices as in that snapshot. */
 class DeadReckonedSnapshot {
   /** The current index of each entity, as of tick `mappedAt`. -1: it no longer exists. */

@@ -20,6 +20,7 @@ import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import type { DeadReckoningCache } from './dead-reckoning-cache.ts'
 import { InputChangeTracker } from './input-change-tracker.ts'
 import { InputRelevancyFilter } from './input-relevancy-filter.ts'
+import { shiftedFlags } from './teleport-shifts.ts'
 import type { UpdatePrioritizer } from './update-prioritizer.ts'
 import { SHOWN_AFTER, SHOWN_BEFORE, VisiblePlayers } from './visible-players.ts'
 
@@ -148,7 +149,9 @@ export class FilteredWorld implements BodyPart {
   fillEarlier({ sent }: ClientInterest, tick: number): Int32Array | undefined {
     if (tick < 0 || this.deadReckoningCache.turnedPlainAfter(tick)) return undefined
     if (this.earlier.length === 0) this.earlier = new Int32Array(this.setup.game.worldInts)
-    return this.past.fill(sent, tick, this.earlier) ? this.earlier : undefined
+    if (!this.past.fill(sent, tick, this.earlier)) return undefined
+    this.past.shiftTeleports(sent, tick, this.earlier)
+    return this.earlier
   }
 
   /**
@@ -173,7 +176,7 @@ export class FilteredWorld implements BodyPart {
   private fillBaseline(table: InterestTable, seat: number, memory: Int32Array): void {
     const { baseline } = this
     const { teams } = this.setup.game
-    const { basePlace, baseCount } = this.list
+    const { basePlace, baseCount, baseShift } = this.list
     const { first, max, index, plan, ownerColumns } = table
     const { ids, owners, flags } = plan
     const start = this.nextBase
@@ -184,7 +187,7 @@ export class FilteredWorld implements BodyPart {
       const owner = memory[owners + row] ?? 0
       baseline[ids + to] = memory[ids + row] ?? 0
       baseline[owners + to] = owner
-      baseline[flags + to] = memory[flags + row] ?? 0
+      baseline[flags + to] = shiftedFlags(memory[flags + row] ?? 0, baseShift[start + to] ?? 0)
       if (owner !== 0) this.players.add(owner, SHOWN_BEFORE)
       if (owner === seat) copyColumns(ownerColumns, memory, row, baseline, to)
       else if (teams?.together(memory, seat, owner)) copyColumns(table.teamColumns, memory, row, baseline, to)
@@ -199,6 +202,7 @@ export class FilteredWorld implements BodyPart {
     const { first, max, index, plan, columns, ownerColumns } = table
     const { ids, owners, flags } = plan
     const { place, isPartial } = list
+    const shifts = list.shifts.ofVisible
     const { teams } = this.setup.game
     let count = 0
     let i = this.nextRow
@@ -210,7 +214,7 @@ export class FilteredWorld implements BodyPart {
       listed[count] = i
       current[ids + count] = truth[ids + row] ?? 0
       current[owners + count] = owner
-      current[flags + count] = truth[flags + row] ?? 0
+      current[flags + count] = shiftedFlags(truth[flags + row] ?? 0, shifts[i] ?? 0)
       // The next entity takes the place of an entity that still waits to be sent.
       if (isPartial && list.told[i] === 0 && (list.base[i] ?? -1) < 0) continue
       if (owner !== 0) this.players.add(owner, SHOWN_AFTER)

@@ -198,7 +198,7 @@ export class Interest implements SeatViews {
     // A full snapshot has no events.
     filter.show(viewer.seat, memory === undefined ? now : baselineTick, now)
     if (prioritizer.exact) this.bodies.skip()
-    else this.bodies.describe(viewer, prioritizer.told, filteredWorld.players, this.baselineTick, now)
+    else this.bodies.describe(viewer, prioritizer, filteredWorld.players, this.baselineTick, now)
     return earlier
   }
 
@@ -211,6 +211,7 @@ export class Interest implements SeatViews {
     const start = sent.push(now, count)
     const { rows } = sent
     for (let i = 0; i < count; i++) rows[start + i] = place[i] ?? 0
+    if (prioritizer.shifts.hasAny || sent.shifts !== undefined) sent.noteShifts(prioritizer.shifts.ofVisible)
     for (let i = 0; i < count && prioritizer.isPartial; i++) {
       if (prioritizer.told[i] === 1) continue
       const k = prioritizer.base[i] ?? -1

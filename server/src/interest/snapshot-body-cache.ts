@@ -6,6 +6,7 @@
 
 import type { ClientInterest } from './client-interest.ts'
 import type { EventFilter } from './event-filter.ts'
+import type { UpdatePrioritizer } from './update-prioritizer.ts'
 import { SHOWN_AFTER, SHOWN_BEFORE, type VisiblePlayers } from './visible-players.ts'
 import type { VisibleSetFinder } from './visible-set-finder.ts'
 
@@ -58,8 +59,13 @@ export class SnapshotBodyCache {
     this.length = 0
   }
 
-  /** `told` is 1 for each of the finder's entities that the message updates. */
-  describe(viewer: ClientInterest, told: Uint8Array, players: VisiblePlayers, baselineTick: number, now: number): void {
+  describe(
+    viewer: ClientInterest,
+    { told, shifts }: Pick<UpdatePrioritizer, 'told' | 'shifts'>,
+    players: VisiblePlayers,
+    baselineTick: number,
+    now: number,
+  ): void {
     this.length = 0
     if (!this.looks) return
     const { filter } = this
@@ -87,9 +93,10 @@ export class SnapshotBodyCache {
       if (!sent.isThere(n)) continue
       const lag = sent.lags[n] ?? 0
       ints[at++] = (sent.rows[n] ?? 0) | (lag << 16)
-      ints[at++] = lag === 0 ? 0 : (sent.origins[n] ?? 0)
+      ints[at++] = (lag === 0 ? 0 : (sent.origins[n] ?? 0)) | ((sent.shifts?.[n] ?? 0) << 16)
     }
-    for (let i = 0; i < count; i++) ints[at++] = (place[i] ?? 0) | ((told[i] ?? 0) << 16)
+    for (let i = 0; i < count; i++)
+      ints[at++] = (place[i] ?? 0) | ((told[i] ?? 0) << 16) | ((shifts.ofVisible[i] ?? 0) << 17)
     for (let tick = baselineTick + 1; events > 0 && tick <= now; tick++) {
       for (let n = 0; n < filter.count(tick); n++) {
         const start = filter.at(tick, n)

@@ -9,8 +9,9 @@ import { bytesBetween, type CollectionBlockStore, SEAT_PRESENT, type SnapshotSou
 import { addBit, hasBit } from './bit-set.ts'
 import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
-import { CLEAN, type DeadReckoningCache, DIFFERS, MOVED } from './dead-reckoning-cache.ts'
+import { CLEAN, type DeadReckoningCache, DIFFERS, MOVED, stateFor } from './dead-reckoning-cache.ts'
 import { EntityPriorityQueue } from './entity-priority-queue.ts'
+import { shiftedFlags, TeleportShifts } from './teleport-shifts.ts'
 import type { VisibleSetFinder } from './visible-set-finder.ts'
 import { WAITING } from './visible-set-history.ts'
 
@@ -36,11 +37,14 @@ export class UpdatePrioritizer {
   readonly baseOrigin: Int32Array
   /** For each entity in the baseline: its index in the server's current snapshot. -1: it no longer exists. */
   readonly baseNow: Int32Array
+  /** For each entity in the baseline: the shift of its teleport count. */
+  readonly baseShift: Uint8Array
+  readonly shifts: TeleportShifts
   /** How many entities the client may see now. */
   count = 0
   /** For each visible entity: its index in the server's current snapshot. */
   readonly place: Int32Array
-  /** For each visible entity: its index in the four `base...` arrays above. -1: it is not in the baseline. */
+  /** For each visible entity: its index in the `base...` arrays above. -1: it is not in the baseline. */
   readonly base: Int32Array
   /** For each visible entity: 1 if this message updates it. */
   readonly told: Uint8Array
@@ -99,6 +103,8 @@ export class UpdatePrioritizer {
     this.baseLag = new Int32Array(total)
     this.baseOrigin = new Int32Array(total)
     this.baseNow = new Int32Array(total)
+    this.baseShift = new Uint8Array(total)
+    this.shifts = new TeleportShifts(setup)
     this.place = finder.place
     this.base = new Int32Array(total)
     this.told = new Uint8Array(total)
@@ -118,6 +124,7 @@ export class UpdatePrioritizer {
     const newest = sent.newest < 0 ? undefined : this.deadReckoningCache.mapFrom(sent.newest)
     this.takeBaseline(viewer, baselineTick)
     this.merge()
+    this.shifts.find(viewer, this.finder, newest, current)
     this.noteWaiting(viewer, newest, now)
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
     const all = memory === undefined || exact || this.deadReckoningCache.turnedPlainAfter(baselineTick)
@@ -152,8 +159,8 @@ export class UpdatePrioritizer {
     const record = baselineTick < 0 ? -1 : sent.find(baselineTick)
     const map = record < 0 ? undefined : this.deadReckoningCache.mapFrom(baselineTick)
     if (map === undefined) return
-    const { basePlace, baseLag, baseOrigin, baseNow } = this
-    const { rows, lags, origins } = sent
+    const { basePlace, baseLag, baseOrigin, baseNow, baseShift } = this
+    const { rows, lags, origins, shifts } = sent
     const isPartial = sent.isPartial(record)
     const end = sent.end(record)
     let kept = 0
@@ -164,6 +171,7 @@ export class UpdatePrioritizer {
       baseLag[kept] = lag
       baseOrigin[kept] = lag === 0 ? place : (origins[n] ?? 0)
       baseNow[kept] = map[place] ?? -1
+      baseShift[kept] = shifts?.[n] ?? 0
       if (lag !== WAITING) kept++
     }
     this.baseCount = kept
@@ -229,7 +237,10 @@ export class UpdatePrioritizer {
       if (lag !== expectedLag) expected = this.deadReckoningCache.from(baselineTick - lag)
       expectedLag = lag
       const origin = baseOrigin[k] ?? 0
-      const state = expected?.state[origin] ?? DIFFERS
+      let state = expected?.state[origin] ?? DIFFERS
+      // The entity has been out of sight since the baseline. A teleport in that time must not decide whether it may wait.
+      if (this.baseShift[k] !== this.shifts.ofVisible[i])
+        state = stateFor(state, expected?.bits[origin] ?? 0, this.looksChanged(table, i, k, memory))
       const isUneven = memory[owners + (basePlace[k] ?? 0)] !== owner || (owner !== 0 && !this.knows(viewer, owner))
       if (isUneven) this.exact = true
       if (state === MOVED) this.movedEighths += expected?.bits[origin] ?? 0
@@ -243,6 +254,15 @@ export class UpdatePrioritizer {
         )
     }
     return i
+  }
+
+  /** Compares the owner and flags of a visible entity with those in the baseline, as the client gets them. */
+  private looksChanged({ plan, first }: InterestTable, i: number, k: number, memory: Int32Array): boolean {
+    const row = (this.place[i] ?? 0) - first
+    const baseRow = (this.basePlace[k] ?? 0) - first
+    if (this.current[plan.owners + row] !== memory[plan.owners + baseRow]) return true
+    const flags = shiftedFlags(this.current[plan.flags + row] ?? 0, this.shifts.ofVisible[i] ?? 0)
+    return flags !== shiftedFlags(memory[plan.flags + baseRow] ?? 0, this.baseShift[k] ?? 0)
   }
 
   /**

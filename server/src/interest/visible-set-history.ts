@@ -38,6 +38,8 @@ export class VisibleSetHistory {
    * was never sent: how many ticks it has waited.
    */
   origins: Uint16Array
+  /** For each entity that the client may see: its shift, as in teleport-shifts.ts. Undefined while all have been 0. */
+  shifts: Uint8Array | undefined = undefined
   newest = -1
   private stride = FIRST_STRIDE
   /** WIDTH numbers for each snapshot. They stand side by side, so that the processor fetches them together. */
@@ -118,6 +120,14 @@ export class VisibleSetHistory {
     this.origins[at] = origin
   }
 
+  /** Notes the shifts of the newest snapshot's entities. */
+  noteShifts(shifts: Uint8Array): void {
+    const record = (this.pushed - 1) & this.mask
+    const start = this.start(record)
+    this.shifts ??= new Uint8Array(this.rows.length)
+    for (let at = start, end = this.end(record); at < end; at++) this.shifts[at] = shifts[at - start] ?? 0
+  }
+
   /** Adds a snapshot that updates `max` entities. Returns the index in `rows` for the first one. */
   push(tick: number, max: number): number {
     if (max > this.stride) this.widen(Math.ceil(Math.max(max, 1.5 * this.stride) / FIRST_STRIDE) * FIRST_STRIDE)
@@ -143,15 +153,16 @@ export class VisibleSetHistory {
   }
 
   private widen(stride: number): void {
-    const widened = (old: Uint16Array) => {
-      const wide = new Uint16Array((this.mask + 1) * stride)
+    const length = (this.mask + 1) * stride
+    const widened = <List extends Uint8Array | Uint16Array>(old: List, wide: List) => {
       for (let slot = 0; slot <= this.mask; slot++)
         wide.set(old.subarray(slot * this.stride, (slot + 1) * this.stride), slot * stride)
       return wide
     }
-    this.rows = widened(this.rows)
-    this.lags = this.sharesZeros ? sharedZeros(this.rows.length) : widened(this.lags)
-    this.origins = this.sharesZeros ? this.lags : widened(this.origins)
+    this.rows = widened(this.rows, new Uint16Array(length))
+    this.lags = this.sharesZeros ? sharedZeros(length) : widened(this.lags, new Uint16Array(length))
+    this.origins = this.sharesZeros ? this.lags : widened(this.origins, new Uint16Array(length))
+    this.shifts &&= widened(this.shifts, new Uint8Array(length))
     this.stride = stride
   }
 }

@@ -29,6 +29,13 @@ function rowsOf({ game, encoder }: InterestLab, memory: Int32Array | undefined, 
   return lines.join('\n')
 }
 
+/** Returns a copy of a client's newest snapshot, with its own counts of teleports instead of the true ones. */
+function countedBy(lab: InterestLab, { viewer }: LabClient, memory: Int32Array | undefined): Int32Array | undefined {
+  const copy = memory?.slice()
+  if (copy && viewer) lab.interest.viewsIn(lab.history).shiftTeleports(viewer.sent, lab.tick, copy)
+  return copy
+}
+
 /** Returns the events of a tick, as one text for each. It lacks the emitter, which may be hidden. */
 function eventsOf({ game }: InterestLab, log: EventLog, tick: number): string[] {
   return Array.from({ length: log.count(tick) }, (_, n) => {
@@ -68,7 +75,9 @@ describe('interest', () => {
             lab.send((client, frame, status) => {
               expect(status).toBe('ok')
               const remembered = lab.interest.of(client.seat).find(lab.tick)
-              expect(rowsOf(lab, frame, client.seat)).toEqual(rowsOf(lab, remembered, client.seat))
+              expect(rowsOf(lab, frame, client.seat)).toEqual(
+                rowsOf(lab, countedBy(lab, client, remembered), client.seat),
+              )
             })
           }
         },
@@ -107,7 +116,9 @@ describe('interest', () => {
       if (lab.tick % 3 !== 0) continue
       lab.send((client, frame, status, baselineTick) => {
         expect(status).toBe('ok')
-        expect(rowsOf(lab, frame, client.seat)).toBe(rowsOf(lab, lab.history.find(lab.tick), client.seat))
+        expect(rowsOf(lab, frame, client.seat)).toBe(
+          rowsOf(lab, countedBy(lab, client, lab.history.find(lab.tick)), client.seat),
+        )
         if (baselineTick < 0) return
         for (let tick = baselineTick + 1; tick <= lab.tick; tick++) {
           expect(eventsOf(lab, client.events, tick)).toEqual(eventsOf(lab, lab.sim.events, tick))

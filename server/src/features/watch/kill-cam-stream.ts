@@ -18,6 +18,7 @@ import {
   WATCH_ENDS,
   writeKillCamHeader,
 } from '@tickmesh/shared/internal'
+import { TeleportRecount } from '../../interest/teleport-recount.ts'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import { BODY_AT } from '../../room/connection/packet-buffer.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
@@ -55,6 +56,7 @@ export class KillCamStream implements BodyInput {
   readonly #codecs: GameCodecs
   readonly #head = new KillCamHeader()
   readonly #worlds: readonly Int32Array[]
+  readonly #teleports: TeleportRecount | undefined
   #frames = 0
   /** The link that got the last packet, and the watch that this belonged to. */
   #link: Link | undefined
@@ -69,6 +71,7 @@ export class KillCamStream implements BodyInput {
     this.watcher = watcher
     this.events = screens
     this.blocks = screens.blocks
+    if (screens.hasInterest) this.#teleports = new TeleportRecount(game)
     this.plainTypes = new Uint8Array(game.entities.length).fill(1)
     this.current = new Int32Array(game.worldInts)
     this.#worlds = [this.current, new Int32Array(game.worldInts), new Int32Array(game.worldInts)]
@@ -111,6 +114,8 @@ export class KillCamStream implements BodyInput {
     const head = this.#head
     this.current = this.#worlds[this.#frames++ % this.#worlds.length] as Int32Array
     saveWorld(screens.world, this.current)
+    if (this.baseline === undefined) this.#teleports?.forget()
+    this.#teleports?.apply(this.current)
     if (this.earlier !== undefined) this.earlier[HEADER_TICK] = EARLIER_TICK
     let bodyEnd = encoder.writeBody(this, memory.bytes, BODY_AT)
     for (; bodyEnd < 0; bodyEnd = encoder.writeBody(this, memory.bytes, BODY_AT)) memory.grow()

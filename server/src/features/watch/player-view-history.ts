@@ -153,6 +153,10 @@ export class PlayerViewHistory implements EventSource {
     this.#drawnFields = game.entities.map(drawnFieldsOf)
   }
 
+  get hasInterest(): boolean {
+    return this.#interest !== undefined
+  }
+
   /** The memory of the events. */
   get ints(): Int32Array {
     return this.#events.ints
