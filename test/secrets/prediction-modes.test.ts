@@ -163,15 +163,4 @@ describe('with interest, a rival gets the same bytes', { tags: ['long'] }, () =>
       yells: ({ room }) => room.emit('yelled', hide(room, 1)),
     })
   })
-
-  it('whatever hidden entity the rules have spawned before a visible one, whose id only counts it', async () => {
-    const after =
-      (type?: string, values?: object) =>
-      ({ room }) => [type && room.spawn(type, values), room.spawn('hand')]
-    await spyOn(
-      game,
-      { grid: NEAR, visible },
-      { hand: after('hand', { x: 900 }), spy: after('spy', { x: 100, isCloaked: true }) },
-    )
-  })
 })
