@@ -129,10 +129,11 @@ describe.each(['own', 'all', 'heroes'] as const)('with predict: %s, a modified c
   )
 })
 
-it('hidden entities take nothing from the byte budget', LONG, () =>
-  play(
-    slowly('ringingCoin', 'ringingCoin', 'die', 'sneak', 'takeHidden'),
-    { budgetBytesPerSecond: 300 },
-    { crowd: 20 },
-  ),
-)
+it('hidden entities do not change which updates wait for the byte budget', LONG, async () => {
+  const moves = slowly('hiddenTrap', 'ringingCoin', 'ringingCoin', 'die', 'sneak', 'takeHidden')
+  await play(moves, { budgetBytesPerSecond: 800 }, { crowd: 20 })
+  // The control: with this budget, the order of the updates matters.
+  await expect(play(moves, { budgetBytesPerSecond: 800, planted: 'priority' }, { crowd: 20 })).rejects.toThrow(
+    'can tell',
+  )
+})

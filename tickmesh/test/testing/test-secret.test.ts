@@ -65,8 +65,8 @@ describe('testSecret', () => {
   ])('passes for %s', (_, change) => bobAgainst(change))
 
   it.each<[string, (room: Room, card: number) => unknown]>([
-    ["view.hand.get(1).shown is 3, against 7", (room, shown) => Object.assign(annsHand(room), { shown })],
-    ["view.hand.get(3) is { id: 3", (room, card) => card === 3 && room.spawn('hand')],
+    ['view.hand.get(1).shown is 3, against 7', (room, shown) => Object.assign(annsHand(room), { shown })],
+    ['view.hand.get(3) is { id: 3', (room, card) => card === 3 && room.spawn('hand')],
     ["events('played')[0].card is 3, against 7", (room, card) => room.emit('played', { card })],
     ["messages('hint')[0].card is 3, against 7", (room, card) => room.send(playerIn(room, 2), 'hint', { card })],
     ['room.state.piles[0].top is 3, against 7', (room, top) => Object.assign(room.state, { piles: [{ top }] })],
