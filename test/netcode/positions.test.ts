@@ -168,7 +168,10 @@ describe('a position under other names', () => {
     expect({ drawn: [...drawn], heard, found }).toEqual({ drawn: [near.id], heard: [520], found: [near.id, bird.id] })
     expect(room.world.hero.at(0).hit).toBe(near.id)
     const ints = lab.host.runner.rooms.get('main')?.match.sim.world.ints ?? new Int32Array()
-    const places = game.entities.map((type) => outlinesOf(game, type, ints)?.(0)[0]?.slice(0, 2))
+    const places = game.entities.map((type) => {
+      const row = type.name === 'tree' ? [...room.world.tree].indexOf(near) : 0
+      return outlinesOf(game, type, ints)?.(row)[0]?.slice(0, 2)
+    })
     expect(places).toEqual([
       [500, 300],
       [560, 300],

@@ -94,7 +94,8 @@ describe('a recorded match', () => {
 
   it('takes a few kilobytes a second', () => {
     const seconds = (journal.lastTick - journal.firstTick) / 60
-    expect(match.bytes.length / seconds).toBeLessThan(5_000)
+    // Each of the four players draws a secret number in each tick, and the recording needs 1,500 bytes a second for those.
+    expect(match.bytes.length / seconds).toBeLessThan(6_500)
     expect(replayOf(match.bytes).journal.bytes).toBe(match.bytes)
   })
 })

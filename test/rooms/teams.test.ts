@@ -143,7 +143,8 @@ describe('a teamOnly field', () => {
     match.room.call(() => {
       for (const hero of match.room.world.hero)
         if (hero.owner === 1) match.room.sendToViewers(hero, 'said', { line: 'hero' })
-      match.room.sendToViewers(match.room.world.pet.at(0), 'said', { line: 'pet' })
+      for (const pet of match.room.world.pet)
+        if (pet.owner === 1) match.room.sendToViewers(pet, 'said', { line: 'pet' })
       player(2).team = 8
     })
     await match.run(400)

@@ -228,8 +228,7 @@ export class RoomRunner {
     }
     if (this.loop.headroom.shortage(need) !== undefined) throw parts.noMemory()
     this.loop.headroom.memory?.opening()
-    const nonce = hex(this.keyEntropy()) + hex(this.keyEntropy())
-    const begins = { publicSeed: hash32(entropy(), entropy(), 0, 0) | 0, nonce }
+    const begins = { publicSeed: hash32(entropy(), entropy(), 0, 0) | 0 }
     // Friends may open the link to a room after it has ended, and thereby create it anew. It must be private again.
     const byCode = this.options.region !== undefined &&
       isRegionalCode(id) && { created: { private: true, ...cluster?.created } }
@@ -292,6 +291,8 @@ export class RoomRunner {
       )
     const ranking = this.options.saves?.ranking?.effects
     const makeToken: TokenMaker = (...given) => this.parts.tokensOf(room)(...given)
+    const key = new RoomKey(this.keyEntropy)
+    const nonce = key.derive('effect-ids')
     // If the object began with a spread, V8 would give each room's a shape of its own, and read all of them slowly.
     const options = {
       id,
@@ -300,7 +301,9 @@ export class RoomRunner {
       hashOf,
       clusterOffsetMs: clusterMs === undefined ? 0 : clusterMs() - timer.nowMs(),
       ...(roomOptions && { created: roomOptions }),
-      key: new RoomKey(this.keyEntropy),
+      key,
+      // A match that resumes brings its own.
+      nonce: hex(nonce.bitsAt(0, 0, 0)) + hex(nonce.bitsAt(0, 0, 1)),
       ...begins,
       ...cluster,
       serverEffects: this.options.crashReplay?.skip(ranking) ?? ranking,
