@@ -522,7 +522,7 @@ export {
 } from './world/event-log.ts'
 export { EMITTER, emitterOf, emitterOffset, readEvent } from './world/event-values.ts'
 export { advanceByMotion, extrapolateEntity, moveEntity } from './world/extrapolation.ts'
-export { HistoryLifetimes, type LifeWitnesses } from './world/history-lifetimes.ts'
+export { HistoryLifetimes, type WitnessLookup } from './world/history-lifetimes.ts'
 export { heldInputOffset, type PlayerInputView, pressOffset, releaseEfforts } from './world/input-view.ts'
 export {
   FRACTION_ONE,
@@ -544,8 +544,8 @@ export { guardUndeclaredProperties } from './world/undeclared-properties.ts'
 export {
   FIRST_KEYED_ID,
   invalidateSpatialIndex,
+  type SpawnListener,
   type Table,
   type View,
   World,
-  type WorldWitness,
 } from './world/world.ts'

@@ -7,15 +7,15 @@ import { EVENT_INDEX, readEvent, type Table } from '@tickmesh/shared/internal'
 import { addBit, hasBit, removeBit } from './bit-set.ts'
 import type { CompiledInterest } from './compiled-interest.ts'
 import { type EntityViewers, SPECTATORS } from './entity-viewers.ts'
-import { type EventPlace, eventPlacesOf } from './event-places.ts'
+import { type EventLayout, eventLayoutsOf } from './event-layouts.ts'
 import type { LifetimeWitnesses, WitnessSources } from './lifetime-witnesses.ts'
 
-export type MissCause = 'hidden entity' | 'only a position'
+export type MissCause = 'hidden entity' | 'only a position' | 'no entity'
 
 export class AudienceFinder {
   /** The result of `find`, as sets of viewers: who gets the event, and then who sees each entity of its `named`. */
   readonly audience: Int32Array
-  readonly places: readonly EventPlace[]
+  readonly layouts: readonly EventLayout[]
   /** Set only in development. Gets the name of an event that a player does not get, although it may affect them. */
   onMissed: ((event: string, cause: MissCause) => void) | undefined = undefined
   private readonly setup: CompiledInterest
@@ -37,8 +37,8 @@ export class AudienceFinder {
     this.sources = sources
     this.viewers = viewers
     this.witnesses = witnesses
-    this.places = eventPlacesOf(setup)
-    const length = Math.max(0, ...this.places.map(({ named }) => named.length))
+    this.layouts = eventLayoutsOf(setup)
+    const length = Math.max(0, ...this.layouts.map(({ named }) => named.length))
     this.audience = new Int32Array((1 + length) * words)
     this.hearers = this.audience.subarray(0, words)
     this.named = Array.from({ length }, (_, n) => this.audience.subarray((n + 1) * words, (n + 2) * words))
@@ -53,7 +53,7 @@ export class AudienceFinder {
     for (let word = 0; word < audience.length; word++) audience[word] = 0
     scope.enter()
     try {
-      this.decide(this.places[ints[at + EVENT_INDEX] ?? 0] as EventPlace, ints, at, actor)
+      this.decide(this.layouts[ints[at + EVENT_INDEX] ?? 0] as EventLayout, ints, at, actor)
     } catch (error) {
       audience.fill(0)
       scope.fail(error)
@@ -61,12 +61,12 @@ export class AudienceFinder {
     scope.leave()
   }
 
-  private decide(place: EventPlace, ints: Int32Array, at: number, actor: number): void {
+  private decide(layout: EventLayout, ints: Int32Array, at: number, actor: number): void {
     const { hearers, all } = this
     const hasHears = this.setup.rule.hears !== undefined
-    const refs = place.named.length - 1
+    const refs = layout.named.length - 1
     const ofEmitter = this.named[refs] as Int32Array
-    const emitter = ints[at + (place.named[refs] ?? 0)] ?? 0
+    const emitter = ints[at + (layout.named[refs] ?? 0)] ?? 0
     this.viewers.fillWithAll(all)
     const hasEmitter = this.findViewers(ofEmitter, all, emitter)
     // The step may have given its entity away.
@@ -74,15 +74,15 @@ export class AudienceFinder {
     addAll(hearers, ofEmitter)
     let isPlaced = hasEmitter
     for (let n = 0; n < refs; n++) {
-      const id = ints[at + (place.named[n] ?? 0)] ?? 0
+      const id = ints[at + (layout.named[n] ?? 0)] ?? 0
       const seats = this.named[n] as Int32Array
       if (id !== 0 && id === emitter) addAll(seats, ofEmitter)
       else if (this.findViewers(seats, hasEmitter && !hasHears ? hearers : all, id)) isPlaced = true
       if (!hasEmitter) addAll(hearers, seats)
-      else if (id !== 0) this.addThoseWhoKnow(seats, id, emitter, ofEmitter)
+      else if (id !== 0) this.addViewersWhoHaveId(seats, id, emitter, ofEmitter)
     }
-    if (!isPlaced) this.addByPosition(place, ints, at)
-    else if (this.onMissed !== undefined) this.reportAffected(place, ints, at)
+    if (!isPlaced) this.addByPosition(layout, ints, at)
+    else if (this.onMissed !== undefined) this.reportAffected(layout, ints, at)
     if (hasHears) this.ask(ints, at)
   }
 
@@ -92,13 +92,13 @@ export class AudienceFinder {
     const entity = this.sources.world.find(id)
     if (entity !== undefined && this.viewers.isPlaceless(entity)) return false
     addAll(seats, among)
-    if (entity === undefined) return this.witnesses.keepViewersOfEnd(seats, id)
+    if (entity === undefined) return this.witnesses.keepWitnessesOfDespawn(seats, id)
     this.viewers.keepViewers(seats, entity)
     return true
   }
 
   /** An id is no secret to those who get it in a field of the emitter. Their clients may have predicted the event with it. */
-  private addThoseWhoKnow(seats: Int32Array, id: number, emitterId: number, ofEmitter: Int32Array): void {
+  private addViewersWhoHaveId(seats: Int32Array, id: number, emitterId: number, ofEmitter: Int32Array): void {
     const { world } = this.sources
     for (let index = 0; index < world.tables.length; index++) {
       const table = world.tables[index] as Table
@@ -113,27 +113,28 @@ export class AudienceFinder {
     }
   }
 
-  private addByPosition(place: EventPlace, ints: Int32Array, at: number): void {
+  private addByPosition(layout: EventLayout, ints: Int32Array, at: number): void {
     const { hearers, all, near } = this
-    const hasPosition = place.position.length > 0
+    const hasPosition = layout.position.length > 0
     // `visible` judges only entities. The position may be that of a cloaked one, in the fog, or on another floor.
-    const mayBeHidden = place.isLocated && this.setup.rule.visible !== undefined
+    const mayBeHidden = layout.isLocated && this.setup.rule.visible !== undefined
     if (mayBeHidden && this.onMissed === undefined) return
     // An entity that stands beyond `radius` may still be hidden, so `leaveRadius` does not count.
-    if (hasPosition) this.findNear(place, ints, at, 1)
+    if (hasPosition) this.findNear(layout, ints, at, 1)
     if (mayBeHidden) {
       removeBit(near, SPECTATORS.seat)
-      if (!hasPosition || near.some(Boolean)) this.onMissed?.(place.name, 'only a position')
+      if (!hasPosition || near.some(Boolean)) this.onMissed?.(layout.name, 'only a position')
     } else if (hasPosition) addAll(hearers, near)
     // An event whose `entityRef` names nothing that can be seen is no announcement to all.
-    else if (place.named.length === 1) addAll(hearers, all)
+    else if (layout.named.length === 1) addAll(hearers, all)
+    else this.onMissed?.(layout.name, 'no entity')
   }
 
   /** Fills `near` with those who are within `radius` divided by `divisor`. */
-  private findNear({ position }: EventPlace, ints: Int32Array, at: number, divisor: number): void {
+  private findNear({ position }: EventLayout, ints: Int32Array, at: number, divisor: number): void {
     const { viewers, near } = this
     for (let axis = 0; axis < position.length; axis++) {
-      const { offset, step } = position[axis] as EventPlace['position'][number]
+      const { offset, step } = position[axis] as EventLayout['position'][number]
       this.floatBits[0] = ints[at + offset] ?? 0
       viewers.point[axis] = step === 0 ? (this.float[0] ?? 0) : (ints[at + offset] ?? 0) * step
     }
@@ -142,17 +143,17 @@ export class AudienceFinder {
   }
 
   /** Reports an event that a player misses, although it names the player's entity, or only distance hides it but it is close by. */
-  private reportAffected(place: EventPlace, ints: Int32Array, at: number): void {
+  private reportAffected(layout: EventLayout, ints: Int32Array, at: number): void {
     const { near, hearers, all } = this
     near.fill(0)
-    if (this.setup.rule.visible === undefined && place.position.length > 0) this.findNear(place, ints, at, 2)
+    if (this.setup.rule.visible === undefined && layout.position.length > 0) this.findNear(layout, ints, at, 2)
     removeBit(near, SPECTATORS.seat)
-    for (const offset of place.named) {
+    for (const offset of layout.named) {
       const owner = this.sources.world.find(ints[at + offset] ?? 0)?.owner ?? 0
       if (owner !== 0 && hasBit(all, owner)) addBit(near, owner)
     }
     for (let word = 0; word < near.length; word++)
-      if (((near[word] ?? 0) & ~(hearers[word] ?? 0)) !== 0) return this.onMissed?.(place.name, 'hidden entity')
+      if (((near[word] ?? 0) & ~(hearers[word] ?? 0)) !== 0) return this.onMissed?.(layout.name, 'hidden entity')
   }
 
   /** Asks the game's own `hears` rule. This allocates an object for each event. */

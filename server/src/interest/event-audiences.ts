@@ -5,14 +5,14 @@
 import { type CompiledGame, EVENT_INDEX, type EventLog, TickLog } from '@tickmesh/shared/internal'
 import type { AudienceFinder } from './audience-finder.ts'
 import { hasBit } from './bit-set.ts'
-import type { EventPlace } from './event-places.ts'
+import type { EventLayout } from './event-layouts.ts'
 import { HeardEventKeys } from './heard-event-keys.ts'
 
 export class EventAudiences {
   readonly finder: AudienceFinder
   /** By tick and the event's number in it: its `AudienceFinder.audience`. */
   readonly records: TickLog
-  /** Set while an event is added that the rules have emitted earlier: the result of its `ofQueued`. */
+  /** Set while an event is added that the rules have emitted earlier: the result of its `audienceOfQueued`. */
   queued: Int32Array | undefined = undefined
   readonly #log: EventLog
   readonly #words: number
@@ -36,7 +36,7 @@ export class EventAudiences {
   }
 
   /** Returns the audience of an event that the log will get later. */
-  ofQueued(event: Int32Array): Int32Array {
+  audienceOfQueued(event: Int32Array): Int32Array {
     this.finder.find(event, 0, 0)
     return this.finder.audience.slice()
   }
@@ -57,7 +57,7 @@ export class EventAudiences {
       const at = to.add(toTick, 0, 0)
       if (at < 0) return
       for (let i = 0; i < from.stride; i++) to.ints[at + i] = from.ints[start + i] ?? 0
-      const { named } = this.finder.places[to.ints[at + EVENT_INDEX] ?? 0] as EventPlace
+      const { named } = this.finder.layouts[to.ints[at + EVENT_INDEX] ?? 0] as EventLayout
       for (let i = 0; i < named.length; i++) if (!this.#has(record, 1 + i, seat)) to.ints[at + (named[i] ?? 0)] = 0
       this.#keys.replace(seat, to.ints, at, tick)
     }

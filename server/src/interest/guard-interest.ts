@@ -12,6 +12,8 @@ interface ErrorSink {
   /** May throw the error again, which fails the room. */
   threw(name: InterestFunction, error: unknown): void
   rejected(name: InterestFunction, error: unknown): void
+  /** `visible` or `hears` has returned a truthy value other than `true`. */
+  notBoolean?(name: InterestFunction): void
 }
 
 export interface SpectatorErrors extends ErrorSink {
@@ -63,6 +65,7 @@ export function guarded<A, B, C, D, E, Result>(
     try {
       const result = run.call(self, a, b, c as C, d as D, e as E)
       catchRejection(errors, name, result)
+      if (result && result !== true && (name === 'visible' || name === 'hears')) errors.notBoolean?.(name)
       phase.isInInterest = isInInterest
       return result
     } catch (error) {

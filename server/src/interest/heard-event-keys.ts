@@ -14,9 +14,9 @@ import {
 
 export class HeardEventKeys {
   readonly #game: CompiledGame
-  /** For each kind of event and seat: `#round`, plus how many keys that round has given. */
+  /** For each kind of event and seat: `#countBase`, plus how many keys it has got since `begin`. Older entries are lower. */
   readonly #counts: Int32Array
-  #round = 0
+  #countBase = 0
 
   constructor(game: CompiledGame) {
     this.#game = game
@@ -25,9 +25,9 @@ export class HeardEventKeys {
 
   /** Begins the events that one viewer gets of one tick. */
   begin(): void {
-    this.#round += 2 * KEY_ORDINALS
-    if (this.#round < 2 ** 29) return
-    this.#round = 0
+    this.#countBase += 2 * KEY_ORDINALS
+    if (this.#countBase < 2 ** 29) return
+    this.#countBase = 0
     this.#counts.fill(0)
   }
 
@@ -37,8 +37,8 @@ export class HeardEventKeys {
     if (actor === viewer && viewer !== 0) return
     const seat = emitterOf(this.#game, ints, at) === 0 ? 0 : actor
     const counter = (ints[at + EVENT_INDEX] ?? 0) * this.#game.seatRows + seat
-    const ordinal = Math.max(0, (this.#counts[counter] ?? 0) - this.#round)
-    this.#counts[counter] = this.#round + Math.min(KEY_ORDINALS, ordinal + 1)
+    const ordinal = Math.max(0, (this.#counts[counter] ?? 0) - this.#countBase)
+    this.#counts[counter] = this.#countBase + Math.min(KEY_ORDINALS, ordinal + 1)
     ints[at + EVENT_KEY] = makeKey(seat, false, tick, ordinal)
   }
 }

@@ -30,6 +30,8 @@ export class InterestErrorLog implements InterestErrors {
   readonly #world: { readonly tick: number; readonly game: { readonly tickRate: number } }
   readonly #options: InterestErrorOptions
   readonly #loggedTicks = new Map<InterestFunction, number>()
+  /** The functions whose result was reported as no boolean. */
+  readonly #unclear = new Set<InterestFunction>()
   #tick = -1
   #countInTick = 0
 
@@ -49,6 +51,13 @@ export class InterestErrorLog implements InterestErrors {
   rejected(name: InterestFunction, error: unknown): void {
     this.#options.countInterestError?.()
     if (this.#isDue(name)) this.#log(name, error)
+  }
+
+  notBoolean(name: InterestFunction): void {
+    if (this.#unclear.has(name)) return
+    this.#unclear.add(name)
+    const message = `rules.interest.${name} returned a value that is no boolean, so ${OUTCOMES[name]}. Only true counts: compare the value, or wrap it in Boolean().`
+    this.#options.log({ level: 'warn', event: 'interest-not-boolean', message, room: this.#options.id })
   }
 
   #isDue(name: InterestFunction): boolean {

@@ -2,14 +2,14 @@
  * Records who saw each entity at the end of its first tick, and at the moment of its despawn. To all others, the entity
  * only enters or leaves their view.
  */
-import { type LifeWitnesses, TickLog, type View, type World, type WorldWitness } from '@tickmesh/shared/internal'
+import { type SpawnListener, TickLog, type View, type WitnessLookup, type World } from '@tickmesh/shared/internal'
 import { hasBit } from './bit-set.ts'
 import type { EntityViewers, OnlookerSources } from './entity-viewers.ts'
 import type { ReadOnlyScope } from './read-only-scope-api.ts'
 
-const FIRST_SPAWNS = 16
+const INITIAL_SPAWN_CAPACITY = 16
 
-export class LifetimeWitnesses implements WorldWitness, LifeWitnesses {
+export class LifetimeWitnesses implements SpawnListener, WitnessLookup {
   readonly #viewers: EntityViewers
   readonly #world: World
   readonly #sources: WitnessSources
@@ -17,7 +17,7 @@ export class LifetimeWitnesses implements WorldWitness, LifeWitnesses {
   readonly #despawns: TickLog
   readonly #seats: Int32Array
   /** The ids of the open tick's spawns. Some may have been undone. It doubles when a tick has more. */
-  #spawned = new Int32Array(FIRST_SPAWNS)
+  #spawned = new Int32Array(INITIAL_SPAWN_CAPACITY)
   #spawnedCount = 0
   /** Earlier ticks ran in another room. No client gets their spawns, but a crash file's shots may rewind to them. */
   #firstTick: number | undefined
@@ -86,7 +86,7 @@ export class LifetimeWitnesses implements WorldWitness, LifeWitnesses {
   }
 
   /** Removes those from the set who did not see the entity's despawn. Returns false if no recent tick has despawned it. */
-  keepViewersOfEnd(seats: Int32Array, id: number): boolean {
+  keepWitnessesOfDespawn(seats: Int32Array, id: number): boolean {
     const log = this.#despawns
     const openTick = this.#sources.openTick()
     let at = -1

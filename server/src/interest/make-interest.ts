@@ -55,6 +55,8 @@ export function makeInterest(
 const MISSED: Readonly<Record<MissCause, string>> = {
   'hidden entity':
     'did not reach a player that it affects, because its entity was hidden when it was emitted. If the step reveals the entity, emit after that. If that player may know of it, decide in `interest.hears`, or let the rules emit it and name an entity that the player sees.',
+  'no entity':
+    'reached no player, because its entityRef() fields name no entity that can be seen. To announce it to all, return true for it in `interest.hears`.',
   'only a position':
     'reached no player, because it has a position but no entity, and `interest.visible` may hide what is there. Emit it in the step of an entity, name one in an entityRef() field, or decide in `interest.hears`.',
 }

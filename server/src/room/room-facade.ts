@@ -394,8 +394,8 @@ export class RoomFacade {
     return randomInt(this.#parts.match.random, min, max)
   }
 
-  pick<Item>(items: readonly Item[]): Item {
-    return pick(this.#parts.match.random, items)
+  pick<Item>(items: readonly Item[], count?: unknown): Item {
+    return pick(this.#parts.match.random, items, count)
   }
 
   shuffle<Item>(items: Item[]): Item[] {

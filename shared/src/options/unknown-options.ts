@@ -65,6 +65,7 @@ function remedyFor(name: string, known: readonly string[], options: object): str
   const meant = nearestName(words(name), spelt) ?? (home ? undefined : nameWithSameWords(words(name), spelt))
   if (meant !== undefined) return `Did you mean ${missing[spelt.indexOf(meant)]}?`
   if (home !== undefined) return `Give it to ${home}.`
+  if (['visible', 'hears', 'center'].includes(name)) return `Move it to rules.interest.${name}.`
   if (known.includes('options') && !name.startsWith('on')) return 'Remove it. Data of your own goes into `options`.'
   const listed = /^on[A-Z]/.test(name) ? known.filter((one) => /^on[A-Z]/.test(one)) : known
   if (listed.length === 0 || listed.length > MAX_LISTED) return 'Remove it, or keep its value in a constant.'

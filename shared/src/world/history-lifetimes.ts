@@ -16,12 +16,12 @@ import { isDrawnByAll, type LifeEvent, type Lifetimes, lifetimeWindow, movedRaw,
 import type { SnapshotRing } from './snapshot-ring.ts'
 
 /** With interest management, a client learns only of the spawns and despawns that its seat has seen. */
-export interface LifeWitnesses {
+export interface WitnessLookup {
   saw(seat: number, id: number, isSpawn: boolean, tick: number): boolean
 }
 
 export class HistoryLifetimes implements Lifetimes {
-  witnesses: LifeWitnesses | undefined
+  witnesses: WitnessLookup | undefined
   readonly game: CompiledGame
   /** 1 for each type that `interest.visible` can hide. Its events have no values, which could show a hiding place. */
   readonly secretTypes: Uint8Array

@@ -42,6 +42,6 @@ export function opaqueKey(secret: IdSecret, owner: number, tick: number, slot: n
     high ^= keyedHash(secret, round, low) & HALF_MASK
     low ^= keyedHash(secret, round + 1, high) & HALF_MASK
   }
-  // With the press bit, a snapshot sends the bits as they are, instead of as an age.
+  // It is marked as the key of a press, so that snapshots do not encode it relative to the tick.
   return makeKey(owner, true, 0, 0) + (high << HALF_BITS) + low
 }

@@ -77,7 +77,7 @@ export interface WorldOptions {
 }
 
 /** Lets interest management note who sees an entity begin and end. */
-export interface WorldWitness {
+export interface SpawnListener {
   spawned(id: number): void
   /** The entity is still alive. */
   despawning(entity: View): void
@@ -143,7 +143,7 @@ export class World implements TableHost {
   /** @internal A server notes here where each entity ends, and a client what it must no longer draw. */
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
   /** @internal Set in the world of a room with interest management. */
-  declare witness: WorldWitness | undefined
+  declare witness: SpawnListener | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
   releases: Releases | undefined
   /** @internal Set in the world of a server's room, if its game has timers. */

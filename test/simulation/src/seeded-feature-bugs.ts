@@ -10,8 +10,8 @@ import { Lifecycle } from '../../../server/src/room/lifecycle/lifecycle.ts'
 import { PlayerTeams } from '../../../server/src/room/players/player-team.ts'
 import { StateViews } from '../../../server/src/room/players/state-views.ts'
 import { FailedCalls } from '../../../server/src/room/rules/failed-calls.ts'
+import { PositionChecks } from '../../../server/src/room/rules/position-checks.ts'
 import { TickTimers } from '../../../server/src/room/rules/tick-timers.ts'
-import { Watchers } from '../../../server/src/room/rules/watchers.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 
 async function listPrototype(): Promise<{ push(...items: unknown[]): boolean }> {
@@ -27,7 +27,7 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
   {
     name: 'a player who catches up passes positions that no code has seen',
     what: 'a stall carries a hero through a thin laser',
-    plant: replacing(Watchers.prototype, 'look', () => () => true),
+    plant: replacing(PositionChecks.prototype, 'mayMoveOn', () => () => true),
     features: ['stalls'],
     faults: [],
     breaks: 'laser crossed unharmed',

@@ -56,7 +56,7 @@ export class FirstCharacters {
     if (this.#lacking.get(key) === player) this.#lacking.delete(key)
   }
 
-  /** A stand-in would lose what the rules give it. The throw undoes their call, so the room keeps what it would have given. */
+  /** Writes to a placeholder would never be saved. The throw undoes the call, so the room keeps what it would have given. */
   throwIfLacking(isPlayer: (player: ServerPlayer) => boolean): void {
     for (const [key, player] of this.#lacking)
       if (isPlayer(player))

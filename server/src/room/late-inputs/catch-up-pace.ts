@@ -1,6 +1,6 @@
 /**
  * Decides how many late ticks a seat runs in one tick of the room. Code that compares positions in each tick must get each
- * position of the seat's path, in its real run or in a look (../rules/watchers.ts). If the room has no such code, nothing
+ * position of the seat's path, in its real run or in a look (../rules/position-checks.ts). If the room has no such code, nothing
  * could have caught the player, and all late ticks run at once.
  */
 import { NEUTRAL_HOLD_MS, type Simulation } from '@tickmesh/shared/internal'
@@ -13,7 +13,7 @@ import { GO_ON, LOOK, SeenPath, WAIT } from './seen-path.ts'
 const MIN_TICKS = 2
 
 export class CatchUpPace {
-  /** By seat, while its catch-up pauses for a look of the watchers: its next late tick. Otherwise -1. */
+  /** By seat, while its catch-up pauses for a look of the position checks: its next late tick. Otherwise -1. */
   readonly pausedTicks: Int32Array
   private readonly sim: Simulation
   private readonly commands: { readonly hasUnpromptedCommands: boolean }
@@ -51,7 +51,7 @@ export class CatchUpPace {
       const entity = entities[i] as SavedEntity
       const path = entity.seen ?? this.pathOf(entity, this.openTicks)
       path.start(Math.max(tick, entity.fromTick - 1))
-      if (!wasBehind) path.setControl()
+      if (!wasBehind) path.setBaseline()
     }
   }
 
@@ -60,7 +60,7 @@ export class CatchUpPace {
     if (!this.isWatched) return
     const path = this.pathOf(entity, MIN_TICKS)
     path.start(tick)
-    path.clearControl()
+    path.clearBaseline()
     this.hasSpawned = true
   }
 
@@ -79,16 +79,16 @@ export class CatchUpPace {
     return need
   }
 
-  /** Puts the entities of a paused seat where the control of a dry run needs them. */
-  moveToControl({ entities, count, seat }: OpenTicks): void {
+  /** Puts the entities of a paused seat where the baseline run of a dry run needs them. */
+  moveToBaseline({ entities, count, seat }: OpenTicks): void {
     const pausedTick = this.pausedTicks[seat] ?? -1
     for (let i = 0; i < count; i++) {
       const entity = entities[i] as SavedEntity
-      if (entity.fromTick <= pausedTick && entity.belongsTo(seat)) entity.seen?.moveToControl(this.sim.world)
+      if (entity.fromTick <= pausedTick && entity.belongsTo(seat)) entity.seen?.moveToBaseline(this.sim.world)
     }
   }
 
-  /** The seat has paused after `tick`. Unless it `mayPass`, it stays there, and the watchers' real run sees it. */
+  /** The seat has paused after `tick`. Unless it `mayPass`, it stays there, and the position checks' real run sees it. */
   endPause({ entities, count, seat }: OpenTicks, tick: number, mayPass: boolean): void {
     for (let i = 0; i < count; i++) {
       const entity = entities[i] as SavedEntity

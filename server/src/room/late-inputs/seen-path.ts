@@ -1,11 +1,11 @@
 /**
  * Where other code has seen an entity in its open ticks. If a late tick ends within its own movement of such a position, a
- * look of the watchers is enough. Further away, the entity waits for their real run. So an entity that leaves the guessed
+ * look of the position checks is enough. Further away, the entity waits for their real run. So an entity that leaves the guessed
  * path catches up at twice its speed.
  */
 import type { CompiledEntity, CompiledField, View, World } from '@tickmesh/shared/internal'
 
-/** What an entity needs before it goes on from a position: nothing, a look of the watchers, or the room's next tick. */
+/** What an entity needs before it goes on from a position: nothing, a look of the position checks, or the room's next tick. */
 export const [GO_ON, LOOK, WAIT] = [0, 1, 2]
 
 const AXES = 3
@@ -33,9 +33,9 @@ export class SeenPath {
   readonly ticks: number
   /** Two rings of `ticks` entries: the positions that real runs have seen, and those that have passed a look. */
   private readonly ints: Int32Array
-  /** Two further entries: the position before the running late tick, and the control position. */
+  /** Two further entries: the position before the running late tick, and the baseline position. */
   private readonly before: number
-  private readonly control: number
+  private readonly baseline: number
   /** The squares of that tick's movement, and of the distance to a seen position. As results, they would allocate. */
   private readonly squares = new Float64Array(2)
 
@@ -45,8 +45,8 @@ export class SeenPath {
     this.fields = pathFieldsOf(type)
     this.ticks = ticks
     this.before = 2 * ticks
-    this.control = this.before + 1
-    this.ints = new Int32Array((this.control + 1) * ENTRY_INTS).fill(-1)
+    this.baseline = this.before + 1
+    this.ints = new Int32Array((this.baseline + 1) * ENTRY_INTS).fill(-1)
   }
 
   /** Other code sees the entity where it is, after `tick`. */
@@ -69,7 +69,7 @@ export class SeenPath {
     // A late tick that is still open runs again, and must not get a second look.
     if (need === LOOK && this.needBeside(tick, this.ticks) !== GO_ON) return LOOK
     if (this.squares[0] === 0) this.show(tick)
-    this.setControl()
+    this.setBaseline()
     return GO_ON
   }
 
@@ -83,28 +83,28 @@ export class SeenPath {
   }
 
   /**
-   * From now on, dry runs are compared with one at this position. It stays while the watchers react, so that they see each
+   * From now on, dry runs are compared with one at this position. It stays while the position checks react, so that they see each
    * position in a wide hazard, and not only the first.
    */
-  setControl(): void {
-    this.store(this.control, 0)
+  setBaseline(): void {
+    this.store(this.baseline, 0)
   }
 
   /** The entity may go on from where it is, after `tick`. */
   pass(tick: number): void {
     this.store(this.ticks + (tick % this.ticks), tick)
-    this.setControl()
+    this.setBaseline()
   }
 
-  /** The entity is new, so its control is a world without it. */
-  clearControl(): void {
-    this.ints[this.control * ENTRY_INTS + AXES] = -1
+  /** The entity is new, so its baseline is a world without it. */
+  clearBaseline(): void {
+    this.ints[this.baseline * ENTRY_INTS + AXES] = -1
   }
 
   /** Call this in a transaction that will be undone. */
-  moveToControl(world: World): void {
+  moveToBaseline(world: World): void {
     const { fields, ints, view } = this
-    const at = this.control * ENTRY_INTS
+    const at = this.baseline * ENTRY_INTS
     if (ints[at + AXES] === -1) return world.despawn(view)
     for (let axis = 0; axis < fields.length; axis++)
       world.ints[(fields[axis] as CompiledField).offset + view.row] = ints[at + axis] as number

@@ -131,7 +131,7 @@ export class StateViews {
     try {
       shown.view = checkedView(ignoreRejection(definition.view?.(now, player && viewerOf(player))))
     } catch (error) {
-      this.#onFailed(explained(error), player)
+      this.#onFailed(explained(error, player === undefined), player)
     }
   }
 }
@@ -142,8 +142,13 @@ function viewerOf({ forRules: { id, seat, identity, isBot, team } }: ServerPlaye
 
 const WRITE_TO_FROZEN = /read.?only|not extensible|cannot delete|non-configurable|unable to delete/i
 
-function explained(error: unknown): unknown {
-  if (!(error instanceof TypeError && WRITE_TO_FROZEN.test(error.message))) return error
+function explained(error: unknown, isForSpectators: boolean): unknown {
+  if (!(error instanceof TypeError)) return error
+  if (!WRITE_TO_FROZEN.test(error.message)) {
+    if (!isForSpectators) return error
+    const problem = `\`view\` has failed for spectators, whose viewer is undefined: ${error.message}.`
+    return Object.assign(new NetError('BAD_ARGUMENT', problem, 'Write `viewer?.seat`.'), { cause: error })
+  }
   const problem = `\`view\` has tried to change the state: ${error.message}.`
   const explanation = new NetError('READ_ONLY', problem, 'Change a copy, as with `toSorted` instead of `sort`.')
   return Object.assign(explanation, { cause: error })

@@ -61,7 +61,7 @@ export class CommandDispatcher {
       const event = sim.context.checkedEvent(name, fields)
       if (sim.events.count(this.match.openTick) + this.events.length >= MAX_EVENTS_PER_TICK)
         this.match.writes.refuseOverflow('event', name)
-      this.events.push({ event, audience: this.audiences?.ofQueued(event) })
+      this.events.push({ event, audience: this.audiences?.audienceOfQueued(event) })
       this.match.transaction.onUndo(() => this.events.pop())
     }
   }

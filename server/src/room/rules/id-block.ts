@@ -7,11 +7,11 @@ export class IdBlock {
   left: number
   readonly #used: Int32Array
 
-  /** `chance` is a random word. It blurs how many spawns the change to the next block tells of. */
-  constructor(first: number, size: number, chance: number) {
+  /** `randomBits` varies the block's quota, so that a new block reveals no exact number of spawns. */
+  constructor(first: number, size: number, randomBits: number) {
     this.first = first
     this.size = size
-    this.left = size / 4 + ((chance >>> 1) % (size / 4))
+    this.left = size / 4 + ((randomBits >>> 1) % (size / 4))
     this.#used = new Int32Array(Math.ceil(size / 32))
   }
 

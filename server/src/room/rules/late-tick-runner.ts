@@ -15,8 +15,8 @@ import { GO_ON, LOOK } from '../late-inputs/seen-path.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { CommandDispatcher } from './command-dispatcher.ts'
+import { type PositionCheckParts, PositionChecks } from './position-checks.ts'
 import type { StepTransaction, TickSteps } from './step-transaction.ts'
-import { type WatcherParts, Watchers } from './watchers.ts'
 
 /** What a crash file needs to repeat a tick in which late inputs have run. */
 export interface LateFailure {
@@ -26,7 +26,7 @@ export interface LateFailure {
   readonly entities: readonly LateEntityCopy[]
 }
 
-interface RunnerParts extends WatcherParts {
+interface RunnerParts extends PositionCheckParts {
   readonly steps: StepTransaction
 }
 
@@ -41,7 +41,7 @@ export class LateTickRunner {
   private readonly transaction: StepTransaction
   private readonly commands: CommandDispatcher
   private readonly pace: CatchUpPace
-  private readonly watchers: Watchers
+  private readonly positionChecks: PositionChecks
   private readonly reads: LateReads
   private readonly maxWaitMs: number
   /** The number of entities of each type before the late tick. */
@@ -82,7 +82,7 @@ export class LateTickRunner {
     this.pace = new CatchUpPace(match.sim, hooks.rules, commands, maxWaitMs)
     const predictedTicks = new PredictedTicks(match.sim, match.history, match.origins.pathTicks)
     this.gate = new OpenTickGate(match.sim, predictedTicks, this.pace)
-    this.watchers = new Watchers(parts, this.gate, this.pace)
+    this.positionChecks = new PositionChecks(parts, this.gate, this.pace)
     this.reads = new LateReads(match, this.gate, maxWaitMs)
     this.counts = new Int32Array(match.game.entities.length)
     this.wentFar = new Uint8Array(match.game.seatRows)
@@ -114,13 +114,13 @@ export class LateTickRunner {
       gate.seats[seat] = open
     }
     gate.predictedTicks.dropOld(oldestTick)
-    this.watchers.beginTick()
+    this.positionChecks.beginTick()
     this.pausedSeats = 0
     this.mayJump = false
     for (let i = 0; i < players.length && !match.isOver; i++) this.start(players[i] as ServerPlayer)
     // All paused seats share a look, so its cost does not grow with their number.
     while (this.pausedSeats > 0 && !match.isOver) {
-      const mayPass = this.watchers.look()
+      const mayPass = this.positionChecks.mayMoveOn()
       this.pausedSeats = 0
       for (let i = 0; i < players.length; i++) this.resume(players[i] as ServerPlayer, mayPass)
     }

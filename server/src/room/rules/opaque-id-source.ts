@@ -24,9 +24,9 @@ const MIN_BLOCK_SIZE = 2_048
 export class OpaqueIdSource implements OpaqueIds {
   readonly #match: Match
   readonly #players: readonly ServerPlayer[]
-  readonly #ofSeats: KeyedHash
-  readonly #ofIds: KeyedHash
-  readonly #ofBlocks: KeyedHash
+  readonly #seatHash: KeyedHash
+  readonly #idHash: KeyedHash
+  readonly #blockHash: KeyedHash
   readonly #bySeat: ({ readonly player: ServerPlayer | undefined; readonly secret: IdSecret } | undefined)[] = []
   /** For each type and owner: the last tick in which the rules have spawned such an entity, and how many. */
   readonly #counts: Int32Array
@@ -40,9 +40,9 @@ export class OpaqueIdSource implements OpaqueIds {
   constructor(match: Match, players: readonly ServerPlayer[]) {
     this.#match = match
     this.#players = players
-    this.#ofSeats = match.random.key.derive('id-secrets')
-    this.#ofIds = match.random.key.derive('ids')
-    this.#ofBlocks = match.random.key.derive('id-blocks')
+    this.#seatHash = match.random.key.derive('id-secrets')
+    this.#idHash = match.random.key.derive('ids')
+    this.#blockHash = match.random.key.derive('id-blocks')
     this.#counts = new Int32Array(2 * match.game.entities.length * match.game.seatRows)
   }
 
@@ -56,7 +56,7 @@ export class OpaqueIdSource implements OpaqueIds {
   }
 
   #derive(seat: number, player: ServerPlayer | undefined): IdSecret {
-    const secret = [0, 1, 2, 3].map((word) => this.#ofSeats.bitsAt(seat, hashText(player?.id ?? '') | 0, word))
+    const secret = [0, 1, 2, 3].map((word) => this.#seatHash.bitsAt(seat, hashText(player?.id ?? '') | 0, word))
     this.#bySeat[seat] = { player, secret }
     return secret
   }
@@ -65,14 +65,14 @@ export class OpaqueIdSource implements OpaqueIds {
     const { tick, game, sim } = this.#match
     const { world } = sim
     const block = this.#blockOf(typeIndex)
-    // An undone call has taken this back. A room that resumes the match begins its blocks here.
+    // A room that resumes the match begins its blocks here. An undo resets the header, so each draw writes it.
     world.ints[HEADER_NEXT_ID] = this.#end
     const kind = typeIndex * game.seatRows + ((owner >>> 0) % game.seatRows)
     // Steps may run again, and must then draw the same ids. So they count by the world, and use up no id yet.
     const count = phase.isInSteps ? ~world.table(typeIndex).count : this.#count(kind, tick)
     let id = 0
     for (let attempt = 0; id === 0 || block.isUsed(id) || world.has(id); attempt++)
-      id = block.idOf(this.#ofIds.bitsAt(tick, (count << 16) ^ kind, attempt))
+      id = block.idOf(this.#idHash.bitsAt(tick, (count << 16) ^ kind, attempt))
     if (phase.isInSteps) this.#drawnInSteps.push(id)
     else {
       block.use(id)
@@ -117,9 +117,10 @@ export class OpaqueIdSource implements OpaqueIds {
     const size = Math.max(MIN_BLOCK_SIZE, 4 * this.#match.sim.world.table(typeIndex).type.max)
     const first = this.#end + size > FIRST_KEYED_ID ? 1 : this.#end
     this.#end = first + size
-    return new IdBlock(first, size, this.#ofBlocks.bitsAt(first, 0, 0))
+    return new IdBlock(first, size, this.#blockHash.bitsAt(first, 0, 0))
   }
 
+  /** The tick has ended, so its draws are final. */
   stored(): void {
     while (this.#drawnByRules.length > 0) this.#drawnByRules.pop()
     while (this.#drawnInSteps.length > 0) {

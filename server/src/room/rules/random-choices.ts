@@ -14,8 +14,14 @@ export function randomInt(dice: Dice, min: number, max: number): number {
   )
 }
 
-export function pick<Item>(dice: Dice, items: readonly Item[]): Item {
+export function pick<Item>(dice: Dice, items: readonly Item[], count?: unknown): Item {
   refuseNonArray('room.pick', items)
+  if (count !== undefined)
+    throw new NetError(
+      'BAD_ARGUMENT',
+      'room.pick returns one item.',
+      'For several, write room.shuffle([...items]).slice(0, count).',
+    )
   if (items.length === 0) throw new NetError('BAD_ARGUMENT', 'room.pick got an empty array.', 'Check its length first.')
   return items[dice.below(items.length)] as Item
 }
@@ -45,5 +51,6 @@ function refuseNonArray(name: string, items: unknown): void {
 /** Leaves out the contents, which may be secret. */
 function describe(value: unknown): string {
   if (typeof value === 'number' || value === undefined || value === null) return String(value)
-  return typeof value === 'object' ? 'an object' : `a ${typeof value}`
+  const kind = typeof value === 'object' ? value.constructor?.name : typeof value
+  return kind === undefined || kind === 'Object' ? 'an object' : `a ${kind}`
 }

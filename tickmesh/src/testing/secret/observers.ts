@@ -17,7 +17,9 @@ export interface Observer {
 export function observersOf(returned: unknown, trace: MatchTrace): Observer[] {
   const observers = entriesOf(returned, '').map(([key, value]) => {
     if (value instanceof Promise)
-      throw new TypeError('`play` returned a promise in place of a client. Write `await` before `match.join()`.')
+      throw new TypeError(
+        '`play` returned a promise in place of a client. Write `await` before `match.join()` and `match.spectate()`.',
+      )
     const person: unknown = Reflect.get(Object(value), 'person')
     const client = trace.clients.find((client) => client.person === person)
     if (client === undefined)

@@ -102,7 +102,7 @@ async function timeAtRest(trace: MatchTrace): Promise<number> {
   for (let turn = 0; turn < TURNS_PER_STEP; turn++) await undefined
   if (trace.nowMs === nowMs) return nowMs
   throw new Error(
-    'the match still ran when `play` returned. Write `await` before each `match.run`, `until` and `request`.',
+    'the match still ran when `play` returned. Write `await` before each call that returns a promise, such as `match.run`, `request` or `leave`.',
   )
 }
 

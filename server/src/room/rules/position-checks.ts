@@ -1,5 +1,5 @@
 /**
- * The *watchers* are the code that may compare positions in each tick: `onTick`, timers that repeat in each tick, the
+ * The *position checks* are the code that may compare positions in each tick: `onTick`, timers that repeat in each tick, the
  * game's step, steps that read the world, and the commands that these keep sending. A seat that catches up has more
  * positions than the room has ticks. So before it leaves one that they have not seen, they get a *look* at it.
  *
@@ -19,7 +19,15 @@ import type { CatchUpPace } from '../late-inputs/catch-up-pace.ts'
 import { Habits } from '../late-inputs/habits.ts'
 import type { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
 import type { OpenTicks } from '../late-inputs/open-ticks.ts'
-import { COMMANDS, DRAWS, EVENTS, LOG_ENTRIES, Reaction, THROWS, WRITES } from '../late-inputs/reaction.ts'
+import {
+  COMMANDS,
+  DRAWS,
+  EVENTS,
+  LOG_ENTRIES,
+  ReactionDetector,
+  THROWS,
+  WRITES,
+} from '../late-inputs/reaction-detector.ts'
 import type { Match } from '../match/match.ts'
 import { declaresSecrets } from '../snapshots/public-state.ts'
 import type { CommandDispatcher } from './command-dispatcher.ts'
@@ -30,7 +38,7 @@ import type { TickTimers } from './tick-timers.ts'
 const MAX_LOOKS = 16
 const MAX_DRY_LOOKS = 3
 
-export interface WatcherParts {
+export interface PositionCheckParts {
   readonly match: Match
   readonly hooks: HookRunner
   readonly timers: TickTimers
@@ -38,16 +46,16 @@ export interface WatcherParts {
   readonly features: FeatureRegistry
 }
 
-export class Watchers {
-  readonly #parts: WatcherParts
+export class PositionChecks {
+  readonly #parts: PositionCheckParts
   readonly #gate: OpenTickGate
   readonly #pace: CatchUpPace
   /** Whether `onTick` acts in most ticks, as one that regenerates health does. */
   readonly #onTickActs = new Habits(1)
   readonly #hasSecrets: boolean
   #looks = 0
-  #reaction: Reaction | undefined = undefined
-  readonly #runSteps = (): void => this.#stepWatchers()
+  #reaction: ReactionDetector | undefined = undefined
+  readonly #runSteps = (): void => this.#stepCheckers()
   readonly #callDry = (call: () => unknown): void => {
     try {
       this.#parts.hooks.transact(undefined, call)
@@ -56,7 +64,7 @@ export class Watchers {
     }
   }
 
-  constructor(parts: WatcherParts, gate: OpenTickGate, pace: CatchUpPace) {
+  constructor(parts: PositionCheckParts, gate: OpenTickGate, pace: CatchUpPace) {
     this.#parts = parts
     this.#gate = gate
     this.#pace = pace
@@ -71,7 +79,7 @@ export class Watchers {
   }
 
   /** Shows the positions of the seats that are paused. Returns false if they must stay there for the rest of the tick. */
-  look(): boolean {
+  mayMoveOn(): boolean {
     const { hooks, timers, commands, match } = this.#parts
     const { sim, tick } = match
     const hasOnTick = hooks.rules.onTick !== undefined
@@ -95,7 +103,7 @@ export class Watchers {
 
   #reacts(callsOnTick: boolean): boolean {
     const { transaction, sim } = this.#parts.match
-    this.#reaction ??= new Reaction(sim.world)
+    this.#reaction ??= new ReactionDetector(sim.world)
     const reaction = this.#reaction
     this.#begin()
     this.#runDry(reaction, callsOnTick)
@@ -105,9 +113,9 @@ export class Watchers {
     this.#begin()
     const { seats } = this.#gate
     for (let seat = 1; seat < seats.length; seat++)
-      if (seats[seat] !== undefined && this.#pace.isPaused(seat)) this.#pace.moveToControl(seats[seat] as OpenTicks)
+      if (seats[seat] !== undefined && this.#pace.isPaused(seat)) this.#pace.moveToBaseline(seats[seat] as OpenTicks)
     this.#runDry(reaction, callsOnTick)
-    const isFound = reaction.isFound(transaction.world.savedWorld)
+    const isFound = reaction.hasReacted(transaction.world.savedWorld)
     this.#undo()
     return isFound
   }
@@ -130,8 +138,8 @@ export class Watchers {
     sim.actAsRules()
   }
 
-  /** Runs the watchers in the order of a tick, and counts what they do. */
-  #runDry({ counts }: Reaction, callsOnTick: boolean): void {
+  /** Runs the position checks in the order of a tick, and counts what they do. */
+  #runDry({ counts }: ReactionDetector, callsOnTick: boolean): void {
     const { match, hooks, timers, commands } = this.#parts
     const { sim, transaction, random, tick } = match
     const { writes, entries } = transaction
@@ -171,7 +179,7 @@ export class Watchers {
     features.emit('afterSteps')
   }
 
-  #stepWatchers(): void {
+  #stepCheckers(): void {
     const { world, context, game } = this.#parts.match.sim
     for (let index = 0; index < world.tables.length; index++)
       game.entities[index]?.timers?.beginTick(world.ints, world.tick - 1)
@@ -205,7 +213,7 @@ export class Watchers {
   }
 
   #count(what: number): void {
-    const { counts } = this.#reaction as Reaction
+    const { counts } = this.#reaction as ReactionDetector
     counts[what] = (counts[what] as number) + 1
   }
 }

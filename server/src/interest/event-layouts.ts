@@ -3,7 +3,7 @@ import { EVENT_FIELDS, fieldOrAxis } from '@tickmesh/shared/internal'
 import type { CompiledInterest } from './compiled-interest.ts'
 
 /** Fields are counted from the start of an event in an `EventLog`. */
-export interface EventPlace {
+export interface EventLayout {
   readonly name: string
   /** The `entityRef` fields, and then the emitter. */
   readonly named: Int32Array
@@ -13,7 +13,7 @@ export interface EventPlace {
   readonly position: readonly { readonly offset: number; readonly step: number }[]
 }
 
-export function eventPlacesOf({ game, ground, grounds }: CompiledInterest): EventPlace[] {
+export function eventLayoutsOf({ game, ground, grounds }: CompiledInterest): EventLayout[] {
   const namesOfX = ['x', ground?.x, ...game.entities.map((type) => fieldOrAxis(type, 'x')?.name)]
   return game.events.map(({ name, fields }) => {
     const placed = fields.map((each, at) => ({ ...each, offset: EVENT_FIELDS + at }))

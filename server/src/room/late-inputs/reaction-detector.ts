@@ -1,5 +1,5 @@
 /**
- * Compares two dry runs of the game's code: one with the late entities at their unseen positions, and a control with them
+ * Compares two dry runs of the game's code: one with the late entities at their unseen positions, and a baseline run with them
  * at earlier ones. What only the first has done is a *reaction* to those positions.
  *
  * What reacts to most positions, such as the heading of a chasing monster, only follows the player. It does not count, or
@@ -14,13 +14,13 @@ export const [WRITES, LOG_ENTRIES, DRAWS, EVENTS, THROWS, COMMANDS] = [0, 1, 2, 
 /** The dry runs of two rooms never overlap, so all rooms of a game share this memory. */
 const copies = new WeakMap<CompiledGame, Int32Array>()
 
-export class Reaction {
+export class ReactionDetector {
   /** Filled by the running dry run. From `COMMANDS` on, it has one count for each kind of command. */
   readonly counts: Int32Array
   readonly #world: World
   readonly #firstCounts: Int32Array
   readonly #firstInts: Int32Array
-  /** Has the counts, and then for each entity type its number of rows, and its columns. */
+  /** One score for each count, for each type's number of rows, and for each column. */
   readonly #habits: Habits
   #comparisons = 0
 
@@ -41,32 +41,32 @@ export class Reaction {
     copyWorld(world.game, world.ints, this.#firstInts)
   }
 
-  /** The control has ended, and is not undone yet. `before` is the world in which both have begun. */
-  isFound(before: Int32Array): boolean {
+  /** The baseline run has ended, and is not undone yet. `before` is the world in which both have begun. */
+  hasReacted(before: Int32Array): boolean {
     const { counts } = this
     const { game, ints } = this.#world
     let isFound = false
     let thing = 0
     this.#comparisons++
     for (; thing < counts.length; thing++)
-      if ((this.#firstCounts[thing] as number) > (counts[thing] as number) && this.#isNews(thing)) isFound = true
+      if ((this.#firstCounts[thing] as number) > (counts[thing] as number) && this.#noteAndIsRare(thing)) isFound = true
     for (let index = 0; index < game.entities.length; index++) {
       const type = game.entities[index] as CompiledEntity
       const at = HEADER_COUNTS + index
-      if ((this.#firstInts[at] as number) > (ints[at] as number) && this.#isNews(thing)) isFound = true
+      if ((this.#firstInts[at] as number) > (ints[at] as number) && this.#noteAndIsRare(thing)) isFound = true
       thing++
       for (let column = 0; column < type.columns; column++, thing++)
-        if (this.#differs(type, column, before) && this.#isNews(thing)) isFound = true
+        if (this.#differs(type, column, before) && this.#noteAndIsRare(thing)) isFound = true
     }
     return isFound
   }
 
-  #isNews(thing: number): boolean {
+  #noteAndIsRare(thing: number): boolean {
     this.#habits.note(thing, this.#comparisons)
     return !this.#habits.has(thing, this.#comparisons)
   }
 
-  /** True if the first run has changed the column of some entity, and the control has not done the same. */
+  /** True if the first run has changed the column of some entity, and the baseline run has not done the same. */
   #differs(type: CompiledEntity, column: number, before: Int32Array): boolean {
     const { ints } = this.#world
     const first = this.#firstInts
@@ -86,9 +86,9 @@ export class Reaction {
     for (let i = 0; i < fields.length; i++) if (fields[i]?.offset === offset) block = fields[i]?.field.block
     if (block === undefined || blocks === undefined) return false
     const first = blocks.read(this.#firstInts[at] as number, block)
-    const control = blocks.read(ints[at] as number, block)
-    if (first.length !== control.length) return false
-    for (let i = 0; i < first.length; i++) if (first.words[i] !== control.words[i]) return false
+    const baseline = blocks.read(ints[at] as number, block)
+    if (first.length !== baseline.length) return false
+    for (let i = 0; i < first.length; i++) if (first.words[i] !== baseline.words[i]) return false
     return true
   }
 }
