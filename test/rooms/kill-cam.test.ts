@@ -92,7 +92,9 @@ class Page {
 }
 
 function heroesOf({ hero }: Room<Shape>['debug']['server']) {
-  return [...hero].map(({ owner, y, trail, ammo, diary, life }) => ({ owner, y, trail: [...trail], ammo, diary, life }))
+  return [...hero]
+    .sort((a, b) => a.owner - b.owner)
+    .map(({ owner, y, trail, ammo, diary, life }) => ({ owner, y, trail: [...trail], ammo, diary, life }))
 }
 
 async function play(

@@ -103,7 +103,7 @@ export class Stranger {
     const present = this.readPresence(baseline)
     const steps = baseline === undefined ? 1 : ticks
     const { held, stirred } = this.readLevels(baseline, present, steps)
-    const events = this.readEvents(from, tick)
+    const events = this.readEvents(from, tick, baseline)
     const levels = at(held, steps - 1).map((list) => [...list])
     const out: Snapshot = {
       tick,
@@ -262,7 +262,7 @@ export class Stranger {
     return this.stream.bit(models) === 0 ? expected : this.difference(field, models, expected)
   }
 
-  private readEvents(from: number, tick: number): Happening[] {
+  private readEvents(from: number, tick: number, baseline: Snapshot | undefined): Happening[] {
     const { models, stream, game, age } = this
     const events: Happening[] = []
     if (game.events.length === 0 || tick === from) return events
@@ -281,7 +281,11 @@ export class Stranger {
         need(inRange(field, raw), 'the value of an event')
         return this.tell(name, raw)
       })
-      values.push(this.tell('emitter', this.readKey(models.eventKey, -1, when)))
+      const name = this.readKey(models.eventKey, -1, when)
+      const types = game.entities.length
+      const emitter = name >= 0 ? name : baseline?.tables[(-1 - name) % types]?.[Math.floor((-1 - name) / types)]?.id
+      need(emitter !== undefined, 'an emitter')
+      values.push(this.tell('emitter', emitter ?? 0))
       events.push({ tick: when, index, key, values })
     }
     return events
@@ -291,7 +295,7 @@ export class Stranger {
     const { stream } = this
     if (this.tell('keyed', stream.bit(models.keyed)) === 0) {
       const id = before + 1 + this.tell('gap', stream.residual(models.gap))
-      need(id > before && id < 2 ** 30, 'an id')
+      need((id > before || before < 0) && id < 2 ** 30, 'an id')
       return id
     }
     if (this.tell('foreign', stream.bit(models.foreign)) === 1) return 2 ** 30 + stream.direct(30)

@@ -43,6 +43,11 @@ export function entityStates<S extends Shape, Name extends EntityName<S>>(
   return states as EntityState<S, Name>[]
 }
 
+/** With interest management, ids and so tables are in random order. A test can at least rely on the order of owners. */
+export function inStableOrder<State extends { readonly owner: Seat }>(states: State[], hasInterest: boolean): State[] {
+  return hasInterest ? states.sort((a, b) => a.owner - b.owner) : states
+}
+
 /** The first entity that belongs to this seat. Throws if there is none. */
 export function ownState<State extends { readonly owner: Seat }>(
   states: readonly State[],

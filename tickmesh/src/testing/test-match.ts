@@ -9,7 +9,7 @@ import { checkOptions, type Link } from '@tickmesh/shared/internal'
 import { type InspectableBackfill, keepBots } from '../bots/bot-backfill.ts'
 import type { Bots } from '../bots/define-bots.ts'
 import { gamesWithBots, type ServedGame } from '../bots/games-with-bots.ts'
-import { type EntityState, entityStates } from './entity-state.ts'
+import { type EntityState, entityStates, inStableOrder } from './entity-state.ts'
 import { GameErrorCollector } from './game-error-collector.ts'
 import { InterruptibleConnection } from './interruptible-connection.ts'
 import { Lab, type LabOptions, type LabPlayerOptions } from './lab.ts'
@@ -87,6 +87,8 @@ export function testMatch<S extends Shape>(
 }
 
 export class TestMatch<S extends Shape> implements Play {
+  /** @internal */
+  readonly hasInterest: boolean
   readonly #game: Game<S>
   readonly #others: readonly Game[]
   readonly #lab: Lab<S>
@@ -104,6 +106,7 @@ export class TestMatch<S extends Shape> implements Play {
     const { seed = 1, network = {}, bots, games = [], server = {}, record = false, roomOptions, ranked } = options
     const { authenticate, graceMs, maxRewindMs, maxInputWaitMs, roomIdleMs, limits, spectators } = server
     this.#game = game
+    this.hasInterest = rules.interest !== undefined
     this.#network = network
     this.#others = games.map(({ game }) => game)
     const recorded: Uint8Array[] = []
@@ -258,7 +261,7 @@ export class TestMatch<S extends Shape> implements Play {
 
   /** The server's authoritative state of all entities of a type. For what a client renders, use `player.state(...)`. */
   state<Name extends EntityName<S>>(type: Name): EntityState<S, Name>[] {
-    return entityStates(this.#game, this.room.world, type, 'server')
+    return inStableOrder(entityStates(this.#game, this.room.world, type, 'server'), this.hasInterest)
   }
 
   /**

@@ -3,7 +3,7 @@
 import type { JoinOptions, Room } from '@tickmesh/client'
 import type { AnswerOf, EntityName, Game, InputSample, RecordOf, RequestOptions, Seat, Shape } from '@tickmesh/shared'
 import type { PressArguments, PressKeys, ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
-import { type EntityState, entityStates, ownState } from './entity-state.ts'
+import { type EntityState, entityStates, inStableOrder, ownState } from './entity-state.ts'
 import type { InterruptibleConnection } from './interruptible-connection.ts'
 import type { MultiRoomTestPlayer, RoomVisit } from './multi-room-test-player.ts'
 
@@ -18,6 +18,7 @@ export interface TestPlayerOptions<S extends Shape>
 
 /** @internal What a player needs of its match. */
 export interface Play {
+  readonly hasInterest: boolean
   runUntil(isDone: () => boolean, maxMs: number): Promise<void>
   hasPlayer(room: string, seat: Seat): boolean
 }
@@ -136,7 +137,10 @@ export class TestPlayer<S extends Shape> {
    * past, as on a screen. For the authoritative state, use `match.state(...)`.
    */
   state<Name extends EntityName<S>>(type: Name): EntityState<S, Name>[] {
-    return this.#visit.view === undefined ? [] : entityStates(this.#game, this.#visit.view, type, 'client')
+    const { view } = this.#visit
+    return view === undefined
+      ? []
+      : inStableOrder(entityStates(this.#game, view, type, 'client'), this.#match.hasInterest)
   }
 
   /** The player's own entity of a type, as its screen shows it now: the first one, if it has several. */
