@@ -15,6 +15,9 @@ const ENTRY = 6
 /** Display frames may repeat the first tick any number of times. Further changes are not checked. */
 const MAX_CHANGES = 4096
 
+/** The direction of a change that any other value confirms. */
+export const ANY_DIRECTION = 2
+
 export class RefutedChanges {
   readonly #types: readonly CompiledEntity[]
   /** The changes of the first tick after the last rollback. Only these begin with a value of the server. */
@@ -55,7 +58,8 @@ export class RefutedChanges {
     for (let at = 0; at < this.#changesEnd; at += ENTRY) {
       const value = this.#valueIn(snapshot, at)
       if (value === undefined) continue
-      if (Math.sign(value - (changes[at + BEFORE] as number)) === changes[at + DIRECTION]) continue
+      const direction = Math.sign(value - (changes[at + BEFORE] as number))
+      if (changes[at + DIRECTION] === ANY_DIRECTION ? direction !== 0 : direction === changes[at + DIRECTION]) continue
       // A later change may have turned the value around, as when a counter starts again.
       if (changes[at + WAS_REFUTED] === 0 && predicted && this.#valueIn(predicted, at) === value) continue
       this.#refuted[this.#refutedEnd++] = changes[at + ID] as number

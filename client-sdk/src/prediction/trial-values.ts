@@ -1,5 +1,6 @@
 /** The values that the runs of a step have written, and the change of each on which all runs agree. */
 import { angleShift, BUILT_IN_COLUMNS, COLUMN_FLAGS, type CompiledEntity, type World } from '@tickmesh/shared/internal'
+import { ANY_DIRECTION } from './refuted-changes.ts'
 
 // The traits of a logged value, as bits. A value without any changes only if all runs give it the same result.
 /** It changes as far as it does in every run. */
@@ -10,14 +11,17 @@ const FLOAT = 4
 const TIMER = 8
 /** It is in the world's header or in a new entity. These change all together, or not at all. */
 export const SPAWN = 16
+/** It is the handle of a list, string or record. Handles have no order. */
+const HANDLE = 32
 /** The bits from here on have the `angleShift` of an angle. */
-const ANGLE_AT = 5
+const ANGLE_AT = 6
 
 export function traitsOf({ fields, position }: CompiledEntity, column: number): number {
   const compiled = column < BUILT_IN_COLUMNS ? undefined : fields[column - BUILT_IN_COLUMNS]
   if (!compiled) return column === COLUMN_FLAGS ? BITS : 0
   const { field } = compiled
   const smooth = field.smooth || position.includes(compiled) ? SMOOTH : 0
+  if (field.block) return HANDLE
   if (field.timer) return TIMER
   if (field.kind === 'flags') return BITS
   if (field.kind === 'angle') return smooth | (angleShift(field) << ANGLE_AT)
@@ -76,7 +80,8 @@ export class TrialValues {
     const raw = this.raws[n] as number
     const least = this.least[n] as number
     if (traits & BITS) return Math.sign((raw ^ least) - raw)
-    return traits & (SMOOTH | SPAWN) || least !== this.greatest[n] ? 0 : Math.sign(least)
+    if (traits & (SMOOTH | SPAWN) || least !== this.greatest[n] || least === 0) return 0
+    return traits & HANDLE ? ANY_DIRECTION : Math.sign(least)
   }
 
   /** Counts one more run, which has kept the value, or has renewed the timer. */
