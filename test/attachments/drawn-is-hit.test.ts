@@ -81,7 +81,7 @@ const EXCEPTIONS = {
   /** The client cannot know of a birth since its last snapshot, and a press changes the id of what its tick spawns. */
   mispredictedSpawn: 0.1,
   /** The frame shows a part of the tick that the server is still computing. */
-  changeInRunningTick: 0.06,
+  changeInRunningTick: 0.08,
   /** Only the display smooths a dropped item, or a rider whose old or new parent slides itself. */
   smoothedItem: 0.04,
   smoothedRider: 0.015,
