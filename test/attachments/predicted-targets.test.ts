@@ -98,10 +98,10 @@ it.each([{}, { interest: { visible: () => true, hitsHidden: true } }])(
     await lab.run(1_000)
     const { xs, tick } = frames.at(-1)
     const shown = []
-    bob.onFrame((view, frame) => Math.abs(frame.tick - tick) < 0.01 && shown.push(xsOf(view)[2]))
+    bob.onFrame((view, frame) => Math.abs(frame.tick - tick) < 0.01 && shown.push(Object.values(xsOf(view))[0]))
     ann.press('fire')
     await lab.run(500)
-    expect(shown[0]).toBeCloseTo(xs[2], 1)
+    expect(shown[0]).toBeCloseTo(Object.values(xs)[0], 1)
   },
 )
 

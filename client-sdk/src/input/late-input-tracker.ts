@@ -72,7 +72,9 @@ export class LateInputTracker {
     this.#stallTicks = tick > this.#firstGuessTick ? Math.max(this.#stallTicks, tick - inputTick) : 0
     const isGuess = lacksInput && tick - Math.min(inputTick, this.#firstGuessTick + this.#stallTicks) <= maxTicks
     const guessedTicks = tick - this.#firstGuessTick + this.#game.ticksPerSnapshot
-    this.hasWaitedInVain = !isGuess && guessedTicks >= Math.max(tickRate, this.waitTicks)
+    // Short stalls in a row, with slow catch-ups between them, have lost no input.
+    const hasLostInputs = lacksInput || this.#stallTicks > this.waitTicks
+    this.hasWaitedInVain = !isGuess && hasLostInputs && guessedTicks >= Math.max(tickRate, this.waitTicks)
     this.#firstGuessTick = isGuess ? Math.min(tick, this.#firstGuessTick) : Number.POSITIVE_INFINITY
     this.#guessedTicks[tick % KEPT_TICKS] = isGuess ? tick : -1
     if (isGuess) this.#alertUntilTick = tick + ALERT_TICKS
