@@ -5,6 +5,7 @@
  */
 import { NO_ENTITY } from '@tickmesh/shared'
 import type { MakeFeature } from '../feature.ts'
+import { TICK_RATE } from '../schema.ts'
 import { GRID } from './interest.ts'
 
 export const hauntings: MakeFeature = (stage) => {
@@ -38,17 +39,33 @@ export const hauntings: MakeFeature = (stage) => {
     }),
     play(page) {
       const { room } = page
-      let wailTick = -1
+      const wails = new Set<number>()
+      /** After a gap, a client plays only some events, and ticks may repeat. */
+      const gaps = () => room.stats.reconnects + room.stats.eventsStale + room.stats.eventTicksUntold
+      let gapsBefore = 0
+      /** A client plays each event when it shows its emitter, so a wail may follow its `haunted`. */
+      const unjudged: { tick: number; isWitness: boolean }[] = []
+      let gapTick = -1
       room.onEvent('wailed', ({ by, isOut }, { tick, watched }) => {
         if (stage.has('culprits') ? by !== NO_ENTITY : !isOut) page.accuse('hidden event', `a wail in tick ${tick}`)
-        if (!watched) wailTick = tick
+        if (!watched) wails.add(tick)
       })
       room.onEvent('haunted', ({ near }, { tick, watched }) => {
         if (watched || stage.has('culprits')) return
         const isWitness = page.isSpectator || (near & (1 << room.seat)) !== 0
         counts[isWitness ? 'witnessedWails' : 'distantWails']++
-        if (isWitness !== (wailTick === tick))
-          page.accuse(isWitness ? 'witness missed an event' : 'hidden event', `the wail of tick ${tick}`)
+        if (gaps() !== gapsBefore) {
+          gapsBefore = gaps()
+          gapTick = room.stats.serverTick
+          unjudged.length = 0
+          wails.clear()
+        }
+        if (tick > gapTick + TICK_RATE) unjudged.push({ tick, isWitness })
+        while ((unjudged[0]?.tick ?? tick) < tick - TICK_RATE) {
+          const old = unjudged.shift()
+          if (old !== undefined && old.isWitness !== wails.has(old.tick))
+            page.accuse(old.isWitness ? 'witness missed an event' : 'hidden event', `the wail of tick ${old.tick}`)
+        }
       })
     },
     counts: () => counts,
