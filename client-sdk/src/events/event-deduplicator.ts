@@ -168,6 +168,9 @@ export class EventDeduplicator {
     if (differs > OTHER_EMITTER && sameKey !== undefined && this.#isOpen(sameKey, told))
       return !told || this.#equals(sameKey, log, at, true) ? sameKey : undefined
     if (differs === OTHER_VALUES) return undefined
+    // If interest management hides an event's emitter, its key has no seat. The client may have predicted it all the same.
+    const mayBeAnyones =
+      told && differs === OTHER_EMITTER && seatOfKey(key) === 0 && emitterOf(this.#game, log.ints, at) === 0
     let nearest: KnownEvent | undefined
     let min = this.#game.tickRate / 2
     const lastTick = told && differs !== LATER_PREDICTED ? toldTick : Number.POSITIVE_INFINITY
@@ -175,7 +178,8 @@ export class EventDeduplicator {
       if (!this.#isOpen(event, told) || event.tick > lastTick) continue
       const isOtherType = event.identity % MAX_EVENT_TYPES !== identity % MAX_EVENT_TYPES
       const apart = Math.abs(event.tick - tick)
-      if (isOtherType || apart > min || seatOfKey(keyOf(event)) !== seatOfKey(key)) continue
+      if (isOtherType || apart > min) continue
+      if (!mayBeAnyones && seatOfKey(keyOf(event)) !== seatOfKey(key)) continue
       if (differs === OTHER_KEY && !this.#hasEmitter(event, log, at)) continue
       if (!this.#equals(event, log, at, differs === OTHER_KEY_AND_PLACE)) continue
       nearest = event
