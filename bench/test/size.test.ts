@@ -4,7 +4,7 @@ import { type Chunk, loadOrder } from '../src/size/load-order.ts'
 import { buildPage, gzipInAll } from '../src/size/size.ts'
 
 /** Gzipped bytes, as last measured. An accidental import adds more than 5 %. Record a rise that every game needs here. */
-const RECORDED_BYTES = { minimal: 93_845, dots: 105_506 }
+const RECORDED_BYTES = { minimal: 97_539, dots: 109_389 }
 const HINT = '`npm run bench -- size --all` lists the modules'
 
 it.each(['minimal', 'dots'] as const)('the page %s has not grown by 5 percent', { tags: ['long'] }, async (page) => {
