@@ -12,7 +12,7 @@ import { TokenBucket } from './token-bucket.ts'
 const WRONG_MS = 60_000
 /** For this long after its last use, a right code works even if the address cannot pay. */
 const RIGHT_MS = 600_000
-/** Of each kind of code. Beyond this, the oldest is forgotten, and costs again. */
+/** How many right codes, and how many unproven ones, an address may repeat for free. Further ones replace the oldest. */
 const MAX_REMEMBERED = 256
 
 export class TooManyGuesses extends NetError {

@@ -77,7 +77,7 @@ export class EntityViewers {
   private lineLength = 0
   /** For each seat: the first index in `line` to which one of its entities is attached, directly or not. */
   private readonly attachedFrom: Int32Array
-  /** Who sees the parent of the entity that is judged next. */
+  /** The viewers who see the last entity that `judge` has tested. `judge` goes from parent to child. */
   private readonly ofParent: Int32Array
 
   constructor(setup: CompiledInterest, sources: OnlookerSources, viewers: readonly (ClientInterest | undefined)[]) {
@@ -114,7 +114,7 @@ export class EntityViewers {
     return players.filter(({ seat }) => hasBit(seats, seat))
   }
 
-  /** Fills a set with all who get snapshots. `visible` is not asked about a player for whom `onJoin` is still spawning. */
+  /** Fills the set with every viewer. It leaves out players whose `onJoin` is running, because `visible` may need their entities. */
   fillWithAll(seats: Int32Array): void {
     for (let word = 0; word < seats.length; word++) seats[word] = 0
     for (let i = 0; i < this.count; i++) {

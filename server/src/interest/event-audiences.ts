@@ -10,7 +10,7 @@ import { HeardEventKeys } from './heard-event-keys.ts'
 
 export class EventAudiences {
   readonly finder: AudienceFinder
-  /** By tick and the event's number in it: its `AudienceFinder.audience`. */
+  /** Each event's `AudienceFinder.audience`. The key is the event's tick and its index in that tick. */
   readonly records: TickLog
   /** Set while an event is added that the rules have emitted earlier: the result of its `audienceOfQueued`. */
   queued: Int32Array | undefined = undefined

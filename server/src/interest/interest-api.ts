@@ -152,8 +152,8 @@ export interface InterestOf<S extends Shape, Room, Player> {
    *
    *     hears: (_room, _viewer, event, _fields, isSeen) => isSeen || event === 'thunder'
    *
-   * The server decides within `emit`, by the world as it is then. So a step that emits and then hides its entity is heard
-   * by its witnesses, and one that hides it first is not. `visible` and `center` run at that moment, too.
+   * The server chooses the recipients during the call of `emit`, and runs `visible` and `center` for that. If a step emits
+   * and then hides its entity, the players who saw the entity get the event. If it hides the entity first, they do not.
    *
    * In an `entityRef` field, a viewer gets `NO_ENTITY` for an entity that it does not see, unless it gets that id in a field
    * of the emitter anyway. A recently despawned entity counts as it was at its despawn.

@@ -6,7 +6,7 @@ import { errorOf } from '../log/game-error-log-line.ts'
 import type { Log } from '../log/log-line.ts'
 import type { InterestFunction, SpectatorErrors } from './guard-interest.ts'
 
-/** Of the entities for which `visible` has thrown, so many are asked about again in one tick. */
+/** After `visible` has thrown for some entities, one tick calls it again for at most this many of them. */
 const MAX_RETRIES_PER_TICK = 4
 
 const OUTCOMES: Partial<Record<InterestFunction, string>> = {
@@ -24,7 +24,7 @@ export class SpectatorErrorLog implements SpectatorErrors {
   readonly #clock: Clock
   readonly #options: { readonly id: string; readonly log: Log }
   readonly #logged = new Set<InterestFunction>()
-  /** By entity: the tick in which `visible` threw for it. */
+  /** Maps each entity to the last tick in which `visible` threw for it. */
   readonly #failedTicks = new WeakMap<object, number>()
   #retryTick = -1
   #retries = 0

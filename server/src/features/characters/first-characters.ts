@@ -56,7 +56,7 @@ export class FirstCharacters {
     if (this.#lacking.get(key) === player) this.#lacking.delete(key)
   }
 
-  /** Writes to a placeholder would never be saved. The throw undoes the call, so the room keeps what it would have given. */
+  /** Throws if the player's character is not loaded. That undoes the call, so the room keeps what it would have paid. */
   throwIfLacking(isPlayer: (player: ServerPlayer) => boolean): void {
     for (const [key, player] of this.#lacking)
       if (isPlayer(player))

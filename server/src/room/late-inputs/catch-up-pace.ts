@@ -13,7 +13,7 @@ import { GO_ON, LOOK, SeenPath, WAIT } from './seen-path.ts'
 const MIN_TICKS = 2
 
 export class CatchUpPace {
-  /** By seat, while its catch-up pauses for a look of the position checks: its next late tick. Otherwise -1. */
+  /** For each seat, the late tick at which its catch-up continues after the position checks. -1 if it is not paused. */
   readonly pausedTicks: Int32Array
   private readonly sim: Simulation
   private readonly commands: { readonly hasUnpromptedCommands: boolean }

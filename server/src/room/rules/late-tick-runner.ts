@@ -54,7 +54,7 @@ export class LateTickRunner {
   private eventsBefore = 0
   private hasSkipped = false
   private pausedSeats = 0
-  /** By seat: 1 if its catch-up has begun in this tick, and has gone back further than interpolation hides. */
+  /** 1 for each seat that has begun a catch-up in this tick, with a rollback too long for interpolation to hide. */
   private readonly wentFar: Uint8Array
   /** True if such a catch-up has changed a public field. */
   private mayJump = false
