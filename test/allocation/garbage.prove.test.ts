@@ -14,7 +14,7 @@ test('a room of 16 players allocates next to nothing for its ticks, timer fields
   expect(allocated.bytesAllocatedPerInput).toBeLessThan(16)
 })
 
-test.each([[[]], [['--on-tick']], [['--dry-runs']]])(
+test.each([[[]], [['--on-tick']], [['--on-tick', '--queries']]])(
   'held, guessed and late ticks allocate next to nothing %j',
   (args) => {
     const script = new URL('./open-ticks-garbage-process.ts', import.meta.url)

@@ -7,17 +7,17 @@ const WINDOWS = 6
 const STRETCHES = 200
 const COUNTED_STRETCHES = 100
 
+const visit = () => {}
+
+function query({ world: { body } }): void {
+  for (let i = 0; i < body.count; i++) body.around(body.at(i), 50, visit)
+}
+
 const habit = (player: number) => (player % 2 === 0 ? 'holds' : 'stalls')
 // With an `onTick`, guesses run the step, and seats catch up over several ticks.
-const watching = process.argv.includes('--on-tick') ? { onTick() {} } : {}
-// An `onTick` that writes in each tick gets dry runs.
-const writing = {
-  onTick({ world }: { world: { body: { at(row: number): { asleep: boolean } | undefined } } }) {
-    const body = world.body.at(0)
-    if (body !== undefined) body.asleep = false
-  },
-}
-const rules = process.argv.includes('--dry-runs') ? writing : watching
+const rules = process.argv.includes('--on-tick')
+  ? { onTick: process.argv.includes('--queries') ? query : () => {} }
+  : {}
 const room = new ServerRoom(makeBodiesGame(32), PLAYERS, 2, 1, rules, {}, { habit })
 warmUp(room, 12_000)
 const windows = Array.from({ length: WINDOWS }, () => tickGarbage(room, STRETCHES))

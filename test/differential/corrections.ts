@@ -23,23 +23,7 @@ function isAfterEffect(tick: number, { logs }: Trace): boolean {
   return logs.hooks?.some(([at, hook]) => at <= tick + NOTED_LATER && hook.startsWith('["effects.')) === true
 }
 
-/** `hooks` has the calls of one tick. */
-const withOneOnTick = (hooks: string): string =>
-  hooks.replace(/\["onTick"\].*/, (rest) => `["onTick"]${rest.replaceAll(/ ?\["onTick"\]/g, '')}`)
-
 export const CORRECTIONS: readonly Correction[] = [
-  {
-    reason: '`onTick` missed positions of a player who caught up. Now it is called again for them, in the same tick.',
-    fields: /^hooks$/,
-    applies: ({ before, now }) => withOneOnTick(now) === before,
-  },
-  {
-    reason:
-      'A player who caught up passed positions that no code had seen. Now it may wait at one for a tick, and so is further behind.',
-    fields: /./,
-    applies: ({ tick, release, replay }) => (replay.behindTicks[tick] ?? 0) > (release.behindTicks[tick] ?? 0),
-    spreads: true,
-  },
   {
     reason:
       'An effect ran before its tick was saved. Now it makes its room save at once, which also shifts the later saves. The last save must be the same.',

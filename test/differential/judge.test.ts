@@ -15,7 +15,7 @@ const MATCH: Match = {
 }
 
 function traceOf(parts: Partial<Trace>): Trace {
-  return { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], behindTicks: {}, calmUntilTick: 200, ...parts }
+  return { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], calmUntilTick: 200, ...parts }
 }
 
 /** One value for each tick, from tick 1. */

@@ -41,8 +41,7 @@ async function play(options = {}) {
     onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat, x: seat === 1 ? 100 : 0 }),
     onTick(room) {
       const hero = room.world.hero.ownedBy(1)
-      if (room.tick >= START)
-        ticks[room.tick - START] ??= { x: hero.x - 100, steps: hero.steps, wounds: hero.wounds, shots }
+      if (room.tick >= START) ticks.push({ x: hero.x - 100, steps: hero.steps, wounds: hero.wounds, shots })
     },
     onSuspicion(_room, _player, what) {
       if (what.kind === 'input-withheld') reports.push({ ...what })

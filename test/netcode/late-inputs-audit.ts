@@ -9,21 +9,29 @@ const REWIND_TICKS = 30
 /** After lost datagrams, the next input carries their presses if the loss was no longer than this. */
 const MAX_LOSS_TICKS = 120
 
-const placesOf = (path) => path.filter((point, n) => distance(point, path[n - 1] ?? ORIGIN) > 0)
+/** The places of the path. A `stride` is one tick's movement there: the longer of the moves to the place and from it. */
+function placesOf(path) {
+  const places = path.filter((point, n) => distance(point, path[n - 1] ?? ORIGIN) > 0)
+  return places.map((place, n) => ({
+    ...place,
+    stride: Math.max(distance(place, places[n - 1] ?? ORIGIN), distance(place, places[n + 1] ?? place)),
+  }))
+}
 
 function unseenPoints({ path, seen }) {
   return [...seen].flatMap(([writer, positions]) => {
     if (isOwn(writer)) return []
-    const unseen = placesOf(path).find((place) => !positions.some((one) => distance(one, place) === 0))
-    return unseen ? `unseen: ${writer} never saw the hero at ${unseen.x}, ${unseen.y} of tick ${unseen.tick}` : []
+    const unseen = placesOf(path).find((place) => !positions.some((one) => distance(one, place) <= place.stride))
+    return unseen ? `unseen: ${writer} never saw the hero near ${unseen.x}, ${unseen.y} of tick ${unseen.tick}` : []
   })
 }
 
+/** The hero's own code sees each point of its path. Other code may miss a touch that is shallower than a stride. */
 function missedTouches({ features, path, touches, itemsLeft }) {
   return features.flatMap((feature) => {
-    const { isPlaced, kind, index, zone } = feature
+    const { isPlaced, kind, index, zone, writer } = feature
     if (!isPlaced) return []
-    const inside = placesOf(path).find((place) => isInside(place, zone))
+    const inside = placesOf(path).find((place) => isInside(place, zone, isOwn(writer) ? 0 : place.stride))
     const isMissed = kind === 'hazard' ? !touches.some((one) => one.index === index) : itemsLeft.includes(index)
     return inside && isMissed ? `missed: ${nameOf(feature)}, although the hero was in it in tick ${inside.tick}` : []
   })

@@ -31,8 +31,8 @@ export const isOwn = (writer) => writer.startsWith("the hero's")
 export const isTouched = ({ kind }) => kind === 'hazard' || kind === 'pickup'
 export const isEndedByHero = ({ holder, storage, writer }) =>
   holder === 'hero' && (storage === 'counter' || (storage === 'plain' && isOwn(writer)))
-export const isInside = ({ x, y }, zone) =>
-  Math.abs(x - zone.x) <= zone.halfWidth && Math.abs(y - zone.y) <= zone.halfHeight
+export const isInside = ({ x, y }, zone, depth = 0) =>
+  Math.abs(x - zone.x) <= zone.halfWidth - depth && Math.abs(y - zone.y) <= zone.halfHeight - depth
 
 const between = (min, max) => fc.integer({ min, max })
 /** Thin, about as thick as a tick of movement, thick, or a wall. */
@@ -168,7 +168,7 @@ const CLOCK_TICKS = 3_000
 /** Builds the game, and the record in which it notes what its code has seen and done on the server. */
 function build(course, features) {
   const trail = trails()
-  const record = { seen: new Map(), writes: [], touches: [], jumps: [], trail, onCommit: (note) => note() }
+  const record = { seen: new Map(), writes: [], touches: [], jumps: [], trail }
   const fields = Object.fromEntries(features.map(({ field, storage }) => [field, STORAGES[storage]]))
   const of = (writer) => features.filter((feature) => feature.writer === writer)
   const heldBy = (holder) => features.filter((feature) => feature.holder === holder)
@@ -203,11 +203,11 @@ function build(course, features) {
     if (isTouched(feature)) {
       if (kind === 'hazard' ? !isTouching : !item) return
       hero[field] = { plain: true, timer: 60, counter: hero[field] + TOUCH }[storage]
-      return record.onCommit(() => record.touches.push({ index, tick }))
+      return void record.touches.push({ index, tick })
     }
     if (item || starts.includes(tick)) {
       write(feature, hero, host, true)
-      record.onCommit(() => record.writes.push({ index, tick }))
+      record.writes.push({ index, tick })
     } else if (endsIn(feature, tick)) write(feature, hero, host, false)
   }
 
@@ -316,8 +316,6 @@ export async function playCourse(course) {
   const features = layOut(course, script)
   const { game, rules, record, hasRival } = build(course, features)
   const match = await scriptedMatch(game, rules, script, { link: course.link, server: { development: false } })
-  // What a dry run has done is not on record.
-  record.onCommit = (note) => match.match.transaction.onCommit(note)
   if (hasRival) await match.lab.join({ path: { rttMs: 40 }, room: 'main', displayHz: 0 })
   let tick = 0
   for (const { after, ticks, both } of course.stalls) {

@@ -1,5 +1,5 @@
-/** Whatever notices a timely player at a single position of its path also notices a stalled one, and as often. */
-import { axis, circle, defineGame, fixed, int, ownerOnly, press } from 'tickmesh'
+/** A query that finds a timely player at a single position of its path also finds a stalled one, and as often. */
+import { axis, circle, defineGame, fixed, int, press } from 'tickmesh'
 import { describe, expect, it } from 'vitest'
 import { FrozenLink } from './frozen-link.ts'
 import { START, scriptedMatch, TICK_MS } from './late-inputs-rig.ts'
@@ -24,89 +24,69 @@ function timelyPath() {
   })
 }
 
-const touches = (hero, trap) => hero.x === trap.x && hero.y === trap.y
 const place = fixed(-4_000, 4_000, 1 / 16)
 const count = int(0, 99_999)
 
+const springAround = (trap, { hero }) => hero.within(trap.x, trap.y, 1, () => void trap.hits++)
+
 function inspect({ world }) {
-  for (const hero of world.hero) for (const trap of world.trap) if (touches(hero, trap)) trap.hits++
+  for (const hero of world.hero) world.trap.around(hero, 1, (trap) => void trap.hits++)
 }
 
-/** Each has the parts of a game that count in `trap.hits`, or in the room's attribute `hits`. */
+/** Each has the parts of a game that count in `trap.hits`. */
 const WATCHERS = {
-  onTick: { rules: { onTick: inspect } },
-  'an onTick that writes in each tick': {
+  'onTick, around the hero': { rules: { onTick: inspect } },
+  'onTick, around each trap': {
     rules: {
-      onTick(room) {
-        room.world.clock.at(0).ticks++
-        inspect(room)
-      },
-    },
-  },
-  'an onTick that follows the position, and counts in an attribute': {
-    rules: {
-      onTick(room) {
-        room.world.clock.at(0).ticks++
-        for (const hero of room.world.hero) {
-          hero.progress = hero.x + hero.y
-          room.world.trap.within(hero.x, hero.y, 1, () => room.setAttributes({ hits: room.attributes.hits + 1 }))
-        }
+      onTick({ world }) {
+        for (const trap of world.trap) world.hero.around(trap, 1, () => trap.hits++)
       },
     },
   },
   'a timer': { rules: { timers: { inspect } } },
   "the game's step": { step: (world) => inspect({ world }) },
-  "the trap's step": {
-    trap(trap, _input, { world }) {
-      for (const hero of world.hero) if (touches(hero, trap)) trap.hits++
-    },
+  "the trap's step": { trap: (trap, _input, { world }) => springAround(trap, world) },
+  'an overlap query': {
+    trap: (trap, _input, ctx) => ctx.seenBy(trap).within(trap.x, trap.y, 1, () => void trap.hits++),
   },
-  'a radius query': { trap: (trap, _input, { world }) => world.hero.within(trap.x, trap.y, 1, () => void trap.hits++) },
   'a ray': {
     trap(trap, _input, ctx) {
-      if (ctx.seenBy(trap).raycast({ x: trap.x - 2, y: trap.y }, 0, { maxDistance: 4 })) trap.hits++
+      const hit = ctx.seenBy(trap).raycast({ x: trap.x - 2, y: trap.y }, 0, { maxDistance: 4 })
+      if (hit?.x === trap.x - 1) trap.hits++
     },
   },
-  'a command that is sent on a touch': {
-    trap(trap, _input, ctx) {
-      for (const hero of ctx.world.hero) if (touches(hero, trap)) ctx.command('touched', { id: trap.id })
-    },
-  },
-  'a command that is sent in each tick': {
-    clock(_clock, _input, ctx) {
-      ctx.command('inspect')
-    },
-  },
-  'a step that also chases the hero': {
-    clock(clock, _input, ctx) {
-      for (const hero of ctx.world.hero) clock.x += (hero.x + hero.y - clock.x) / 8
-      inspect(ctx)
-    },
+  'a command that is sent in each tick': { clock: (_clock, _input, ctx) => ctx.command('inspect') },
+  // These two run in each late tick, and must not meet the path a second time.
+  "a command of the hero's step": { hero: (hero, ctx) => hero.x > 0 && ctx.command('inspect') },
+  "the hero's step, before it moves": {
+    hero: (hero, ctx) => ctx.world.trap.around(hero, 1, ({ id }) => ctx.command('touched', { id })),
+    isEarly: true,
   },
 }
 
 /** A trap lies on every fourth position of the path, from position `phase` on. */
-async function start({ rules, step, trap, clock, ticks = count }, phase, options = {}) {
+async function start({ rules, step, trap, clock, hero: heroStep, isEarly }, phase, options = {}) {
   const game = defineGame({
     id: 'traps',
     input: { east: axis(), south: axis(), dash: press() },
-    attributes: { room: { hits: 0 } },
     commands: { touched: { id: count }, inspect: {} },
     entities: {
       hero: {
-        fields: { x: place, y: place, progress: count },
+        fields: { x: place, y: place },
         hitbox: circle(1),
         motion(hero, { east, south }) {
           hero.x += STRIDE * east
           hero.y += STRIDE * south
         },
         step(hero, { dash }, ctx) {
+          if (isEarly) heroStep(hero, ctx)
           ctx.move(hero)
           if (dash) hero.y += DASH
+          if (!isEarly) heroStep?.(hero, ctx)
         },
       },
       trap: { fields: { x: place, y: place, hits: count }, ...(trap && { step: trap }) },
-      clock: { fields: { x: place, ticks }, ...(clock && { step: clock }) },
+      clock: { fields: { x: place }, ...(clock && { step: clock }) },
     },
     ...(step && { step }),
   })
@@ -131,9 +111,7 @@ async function expectEachTrapOnce(watcher, phase, stalls, options) {
   const { traps, match } = await start(watcher, phase, options)
   for (const [from, to] of stalls) await match.stall(from, to)
   await match.until(2 * RUN_TICKS)
-  const hits = [...match.world.trap].map((trap) => trap.hits)
-  if (match.room.attributes.hits > 0) expect(match.room.attributes.hits).toBe(traps.length)
-  else expect(hits).toEqual(traps.map(() => 1))
+  expect([...match.world.trap].map((trap) => trap.hits)).toEqual(traps.map(() => 1))
   expect(match.log.filter(({ level }) => level === 'error')).toEqual([])
   return match
 }
@@ -150,60 +128,21 @@ describe.each(Object.entries(WATCHERS))('%s', (_name, watcher) => {
   })
 })
 
-it('an onTick that only reads sees each position, and the player is not corrected', async () => {
-  const seen = new Set()
-  const onTick = ({ world }) => [...world.hero].forEach(({ x, y }) => void seen.add(`${x} ${y}`))
-  const { match } = await start({ rules: { onTick } }, 0)
-  await match.stall(-8, 16)
-  await match.stall(20, 50)
-  await match.until(2 * RUN_TICKS)
-  expect(timelyPath().filter(({ x, y }) => !seen.has(`${x} ${y}`))).toEqual([])
-  expect(match.corrections()).toBe(0)
-})
+it.each(['onTick, around the hero', 'an overlap query'])(
+  '%s notices two players who catch up at the same time',
+  async (name) => {
+    const { match, traps } = await start(WATCHERS[name], 0)
+    const uplink = new FrozenLink(false)
+    const sample = () => ({ east: Number(match.match.tick >= START + 4) })
+    await match.lab.join({ path: { rttMs: 40 }, room: 'main', sample, tapClient: uplink.tap })
+    await match.stall(-4, 30, [match.uplink, uplink])
+    await match.until(2 * RUN_TICKS)
+    // The second player does not turn.
+    expect([...match.world.trap].map(({ hits }) => hits)).toEqual(traps.map(({ y }) => (y === 0 ? 2 : 1)))
+  },
+)
 
-it('an onTick acts once in each tick, although it is called more often', async () => {
-  const watcher = WATCHERS['an onTick that writes in each tick']
-  const { match, world } = await expectEachTrapOnce(watcher, 0, [[-8, 36]])
-  expect(world.clock.at(0).ticks).toBe(match.tick)
-})
-
-it("an onTick that acts now and then is never undone, so the author's own variables stay true", async () => {
-  const paid = new Set()
-  const onTick = ({ world }) => {
-    for (const hero of world.hero)
-      for (const trap of world.trap) {
-        if (!touches(hero, trap) || paid.has(trap.id)) continue
-        paid.add(trap.id)
-        trap.hits++
-      }
-  }
-  await expectEachTrapOnce({ rules: { onTick } }, 0, [[-8, 36]])
-})
-
-it('an onTick that draws a random number in each tick gets no further chances', async () => {
-  const committedTicks = []
-  const { match } = await start({ rules: { onTick } }, 0)
-  function onTick(room) {
-    room.random()
-    if (room.tick > START) match.match.transaction.onCommit(() => committedTicks.push(room.tick))
-  }
-  await match.stall(-8, 36)
-  await match.until(RUN_TICKS)
-  expect(new Set(committedTicks).size).toBe(committedTicks.length)
-})
-
-it.each(['onTick', "the trap's step"])('%s notices two players who catch up at the same time', async (name) => {
-  const { match, traps } = await start(WATCHERS[name], 0)
-  const uplink = new FrozenLink(false)
-  const sample = () => ({ east: Number(match.match.tick >= START + 4) })
-  await match.lab.join({ path: { rttMs: 40 }, room: 'main', sample, tapClient: uplink.tap })
-  await match.stall(-4, 30, [match.uplink, uplink])
-  await match.until(2 * RUN_TICKS)
-  // The second player does not turn.
-  expect([...match.world.trap].map(({ hits }) => hits)).toEqual(traps.map(({ y }) => (y === 0 ? 2 : 1)))
-})
-
-it.each(['onTick', "the trap's step", 'an onTick that writes in each tick'])(
+it.each(['onTick, around the hero', "the trap's step"])(
   'a lag switch that keeps flipping passes no trap of %s',
   { tags: ['long'] },
   async (name) => {
@@ -216,20 +155,21 @@ it.each(['onTick', "the trap's step", 'an onTick that writes in each tick'])(
   },
 )
 
-it('a hazard of ten positions hurts ten times', async () => {
-  const step = (world) => {
-    for (const { x } of world.hero) if (x > 4 * STRIDE && x <= 14 * STRIDE) world.clock.at(0).ticks++
+it('onTick runs once in each tick, and the player catches up without a correction', async () => {
+  const ticks = []
+  const onTick = (room) => {
+    ticks.push(room.tick)
+    inspect(room)
   }
-  const { match } = await start({ step }, 0)
-  await match.stall(-8, 36)
-  await match.until(RUN_TICKS)
-  expect(match.world.clock.at(0).ticks).toBe(10)
+  const match = await expectEachTrapOnce({ rules: { onTick } }, 0, [[-8, 16]])
+  expect(ticks).toEqual(ticks.map((_, n) => ticks[0] + n))
+  expect(match.corrections()).toBe(0)
 })
 
-it('the pace of a catch-up does not tell in which ticks onTick writes a secret', async () => {
-  async function positions(everyTicks) {
-    const onTick = ({ tick, world }) => void (tick % everyTicks === 0 && world.clock.at(0).ticks++)
-    const { match } = await start({ rules: { onTick }, ticks: ownerOnly(count) }, 0)
+it('the pace of a catch-up does not tell whether there are hidden traps', async () => {
+  const interest = { visible: (_room, _viewer, { type }) => type !== 'trap' }
+  async function positions(phase) {
+    const { match } = await start({ ...WATCHERS["the trap's step"], rules: { interest } }, phase)
     await match.stall(-8, 36)
     const found = []
     for (let tick = 37; tick < 80; tick++) {
@@ -238,15 +178,21 @@ it('the pace of a catch-up does not tell in which ticks onTick writes a secret',
     }
     return found
   }
-  expect(await positions(3)).toEqual(await positions(1_000))
+  expect(await positions(1)).toEqual(await positions(-1))
 })
 
-it.each(['a step that also chases the hero', 'an onTick that follows the position, and counts in an attribute'])(
-  'a player who never stops catches up with %s',
-  async (name) => {
-    const { match } = await start(WATCHERS[name], 0)
-    await match.stall(-8, 16)
-    await match.until(70)
-    expect(match.world.hero.at(0).y).toBe(timelyPath()[match.match.tick - START - 3].y)
-  },
-)
+it('a respawn leaves the path behind, so that two hazards in one place kill once', async () => {
+  let deaths = 0
+  const onTick = ({ world }) => {
+    for (const _hazard of ['lava', 'spikes'])
+      world.hero.within(STRIDE, 0, 1, (hero) => {
+        deaths++
+        hero.y = -3_000
+        hero.teleported()
+      })
+  }
+  const { match } = await start({ rules: { onTick } }, -1)
+  await match.stall(-8, 16)
+  await match.until(RUN_TICKS)
+  expect(deaths).toBe(1)
+})

@@ -57,11 +57,7 @@ async function play(script, stallTicks, { writes = {}, fields = {}, link = 'orde
 }
 
 const runs = (from, to) => (tick) => ({ run: Number(tick >= from && tick < to) })
-/** The widest gap between the positions, in whatever order they were seen. */
-function widestGap(positions) {
-  const sorted = positions.toSorted((a, b) => a - b)
-  return Math.max(...sorted.slice(1).map((x, at) => x - sorted[at]))
-}
+const longestMove = (path) => Math.max(...path.slice(1).map((x, at) => x - path[at]))
 
 describe('a write during a stall', () => {
   it.each([
@@ -116,10 +112,13 @@ describe('a write during a stall', () => {
 })
 
 describe.each(['ordered', 'lost'])('catching up on a link that is %s', (link) => {
-  it.each([6, 16, 58])('after %i ticks, the rules see every position, and nothing is corrected', async (ticks) => {
-    const { x, seen, match } = await play(runs(2, 200), ticks, { link })
-    expect([x, widestGap(seen.hero), match.corrections()]).toEqual([198 * STEP, STEP, 0])
-  })
+  it.each([6, 16, 58])(
+    'after %i ticks, the rules see every second position, and nothing is corrected',
+    async (ticks) => {
+      const { x, seen, match } = await play(runs(2, 200), ticks, { link })
+      expect([x, longestMove(seen.hero), match.corrections()]).toEqual([198 * STEP, 2 * STEP, 0])
+    },
+  )
 
   it('the rules see each place at which the player has stood', async () => {
     const { seen } = await play((tick) => ({ run: Number((tick >= 2 && tick < 5) || (tick >= 9 && tick < 30)) }), 16, {
@@ -132,7 +131,7 @@ describe.each(['ordered', 'lost'])('catching up on a link that is %s', (link) =>
     const script = (tick) => ({ fire: tick === 3 })
     const { seen, match } = await play(script, 16, { link })
     const [{ x }] = match.world.bullet
-    expect([widestGap(seen.bullet), match.corrections()]).toEqual([STEP, 0])
+    expect([longestMove(seen.bullet), match.corrections()]).toEqual([2 * STEP, 0])
     expect(x).toBe(STEP * (match.match.tick - START - 3))
   })
 

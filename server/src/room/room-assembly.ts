@@ -93,10 +93,9 @@ export function assembleCore(
   const hooks = new HookRunner(rules, new RulesDiagnostics(game, options), options, match, time.handle)
   const events = new CommandDispatcher(match, hooks)
   const steps = new StepTransaction({ match, players, features, hooks, events })
-  const timers = states.add(new TickTimers(match, hooks, time.handle, options))
   const waitMs = inputWaitMsOf(game, options)
-  const lateTicks =
-    waitMs > 0 ? new LateTickRunner({ match, hooks, timers, features, steps, commands: events }, waitMs) : undefined
+  const lateTicks = waitMs > 0 ? new LateTickRunner({ match, rules, steps, commands: events }, waitMs) : undefined
+  const timers = states.add(new TickTimers(match, hooks, time.handle, options))
   const { serverEffects } = options
   const ofRules = effectFunctionsOf(rules)
   const effects = states.add(new SideEffectQueue(serverEffects ? { ...ofRules, ...serverEffects } : ofRules, options))

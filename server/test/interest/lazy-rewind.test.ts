@@ -83,7 +83,7 @@ function fill(world: World, seed: number, tick: number, seat: number) {
 
 /** A room in which late inputs have changed the stored ticks. No step runs in it. */
 function gateOf(predictedTicks: SnapshotSource): Simulation['gate'] {
-  return { predictedTicks, onLook() {} } as Simulation['gate']
+  return { predictedTicks, watchOthers() {} } as Simulation['gate']
 }
 
 function roomOf(game: CompiledGame, interest: string, seed: number) {

@@ -109,6 +109,8 @@ export function finder(targets: readonly Target[], present?: Present, hasTelepor
   return new HitFinder(targets, present, hasTeleported)
 }
 
+export type Finder = Pick<HitFinder, keyof HitFinder>
+
 /** The next ray changes the returned hit. */
 export class HitFinder {
   readonly #targets: readonly Target[]

@@ -173,13 +173,19 @@ export interface EntityTable<View> extends Iterable<View> {
   /**
    * Calls `visit` for each entity whose `x` and `y` are at most `radius` from the point, in the order of a loop over the
    * table. `visit` may move, spawn and despawn entities. It stays quick among thousands, because the table indexes itself.
-   * In a game with `up: 'y'`, it measures in `x` and `z`: `within(hero.x, hero.z, …)`.
+   * In a game with `up: 'y'`, it measures in `x` and `z`: `within(x, z, …)`.
    *
-   *     ctx.world.food.within(hero.x, hero.y, 5, (food) => ctx.despawn(food))
+   *     room.world.hero.within(LAVA.x, LAVA.y, 5, (hero) => hero.health--)
    *
    * An entity is tested when its turn comes, and new ones are not visited.
    */
   within(x: number, y: number, radius: number, visit: (entity: View) => void): void
+  /**
+   * Like `within`, around an entity of any type. If its player catches up after a stall, this covers its whole path.
+   *
+   *     room.world.food.around(hero, 5, (food) => room.despawn(food))
+   */
+  around(entity: { readonly id: EntityId }, radius: number, visit: (entity: View) => void): void
 }
 
 export type EntityName<S extends Shape> = keyof S['entities'] & string

@@ -44,7 +44,7 @@ export class LazyLagCompensation {
     this.#readers = new Int32Array(game.entities.length).fill(NO_STEP)
     this.#seen = new SearchableWorld(past, context, drawnOf, context.observers, inputs, live)
     this.#finder = this.#seen.finder && new LazyHitFinder(this.#seen.finder, this.#tables)
-    this.#seen.finder = this.#finder
+    this.#seen.finder = this.#finder && (live.sweep?.sweeping(this.#finder) ?? this.#finder)
     this.#seen.frame = this.#tables.frame
     past.rewindTable = (index) => this.#read(index)
     for (const { name, index } of game.entities) {

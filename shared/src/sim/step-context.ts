@@ -143,7 +143,7 @@ export class SimulationContext {
 
   #look(): void {
     this.hasLooked = true
-    this.gate?.onLook()
+    this.gate?.watchOthers()
   }
 
   /** A server may replace it, to watch what steps read. */

@@ -17,8 +17,8 @@ export interface StepGate {
   readonly isWatching: boolean
   /** Replaces the entity's own function while the gate watches, in a tick that is not `final`, and for what a seat has spawned. */
   step(type: CompiledEntity, entity: View): void
-  /** Called when a step is the first of the room to get other entities, and when `ctx.seenBy` shows it the present. */
-  onLook(): void
+  /** Called when a step is the first of the room to get other entities. */
+  watchOthers(): void
   /** The result of `ctx.inputOf`. */
   inputOf(seat: number): object
 }

@@ -1,5 +1,6 @@
 /** Finds the entities of a table whose centres are in a circle, in the order of their rows. */
 import { FULL_TEXTS } from '#texts'
+import type { Finder } from '../collision/hit-finder.ts'
 import type { SpatialIndex } from '../collision/spatial-index.ts'
 import { NetError } from '../errors/error.ts'
 import { usageError } from '../errors/usage-error.ts'
@@ -8,6 +9,17 @@ import type { Up } from '../fields/up-axis.ts'
 import type { CompiledEntity, CompiledField } from '../game/compiled-game.ts'
 import { positionFieldsOf } from '../game/position.ts'
 import type { View } from './entity-view.ts'
+
+/** On a server, lets queries also test the positions that entities have passed while their player catches up. */
+export interface PathSweep {
+  /** Runs the query for `CIRCLE`. Returns false, and visits nothing, if no such position makes a difference. */
+  visit(query: RadiusQuery, visit: (entity: View) => void, around: View | undefined): boolean
+  sweeping(finder: Finder): Finder
+}
+
+export interface QueryHost extends ViewHost {
+  readonly sweep?: PathSweep | undefined
+}
 
 /** What this file needs of a table. */
 interface Table {
@@ -23,6 +35,7 @@ interface Table {
 export interface Axis {
   readonly values: Int32Array | Float32Array
   readonly step: number
+  readonly field: CompiledField
 }
 
 /**
@@ -51,34 +64,43 @@ export function axisOf(type: CompiledEntity, world: Pick<ViewHost, 'ints' | 'flo
   const { offset, field } = found
   const isFloat = field.kind === 'float32'
   const values = (isFloat ? world.floats : world.ints).subarray(offset, offset + type.rows)
-  return { values, step: isFloat ? 1 : field.step }
+  return { values, step: isFloat ? 1 : field.step, field: found }
 }
 
 export class RadiusQuery {
-  readonly #table: Table
-  readonly #world: ViewHost
+  declare readonly table: Table
+  readonly #world: QueryHost
   readonly #x: Axis
   readonly #y: Axis
 
-  constructor(table: Table, world: ViewHost, up: Up) {
+  constructor(table: Table, world: QueryHost, up: Up) {
     const names = positionFieldsOf(table.type, up)
     if (FULL_TEXTS && world.strict && world.hidesServerFields) refuseServerOnly(table.type, names)
-    this.#table = table
+    this.table = table
     this.#world = world
     this.#x = axisOf(table.type, world, names[0])
     this.#y = axisOf(table.type, world, names[1])
   }
 
+  /** Moves `CIRCLE` to an entity of this table's type. It may be gone, or belong to another world. */
+  centreOn({ ints, floats, row }: View): void {
+    for (let n = 0; n < 2; n++) {
+      const { step, field } = n === 0 ? this.#x : this.#y
+      CIRCLE[n] = ((field.field.kind === 'float32' ? floats : ints)[field.offset + row] as number) * step
+    }
+  }
+
   /** Visits the entities in `CIRCLE`. As in a loop over the table, each one is tested when its turn comes. */
-  visit(visit: (entity: View) => void): void {
+  visit(visit: (entity: View) => void, around?: View): void {
     const x = CIRCLE[0] as number
     const y = CIRCLE[1] as number
     const radius = CIRCLE[2] as number
-    const table = this.#table
+    const { table } = this
     if (!(radius >= 0) || Number.isNaN(x) || Number.isNaN(y)) {
       if (FULL_TEXTS && this.#world.strict) throw noCircle(table.type)
       return
     }
+    if (this.#world.sweep?.visit(this, visit, around)) return
     const { values: xs, step: stepX } = this.#x
     const { values: ys, step: stepY } = this.#y
     const { count } = table

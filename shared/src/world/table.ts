@@ -3,7 +3,6 @@ import { FULL_TEXTS } from '#texts'
 import type { SpatialIndex } from '../collision/spatial-index.ts'
 import { usageError } from '../errors/usage-error.ts'
 import { addHidden } from '../fields/enumerable-fields.ts'
-import type { ViewHost } from '../fields/row-view.ts'
 import { actAsArray, NOT_PLAIN } from '../fields/to-plain.ts'
 import {
   COLUMN_FLAGS,
@@ -17,13 +16,13 @@ import {
 import { findRow } from './entity-rows.ts'
 import type { View, ViewClass } from './entity-view.ts'
 import { EntityViewCache } from './entity-view-cache.ts'
-import { CIRCLE, RadiusQuery } from './radius-query.ts'
+import { CIRCLE, type QueryHost, RadiusQuery } from './radius-query.ts'
 import { spatialHashOf } from './spatial-hash.ts'
 
 /** A scan of fewer entities is as quick as an index. */
 const MIN_INDEXED_ROWS = 48
 
-export interface TableHost extends ViewHost {
+export interface TableHost extends QueryHost {
   readonly game: Pick<CompiledGame, 'up'>
   readonly tables: readonly Table[]
   /** Number of entities of a type that are sorted by id. Entities that were spawned in this tick come after them. */
@@ -110,8 +109,20 @@ export class Table implements Iterable<View> {
     CIRCLE[0] = x
     CIRCLE[1] = y
     CIRCLE[2] = radius
+    this.radiusQuery().visit(visit)
+  }
+
+  around(entity: View, radius: number, visit: (entity: View) => void): void {
+    const centres = this.#world.tables[entity?._type?.index ?? -1]
+    if (centres === undefined) throw noEntity(this.type)
+    centres.radiusQuery().centreOn(entity)
+    CIRCLE[2] = radius
+    this.radiusQuery().visit(visit, entity)
+  }
+
+  radiusQuery(): RadiusQuery {
     this.#radiusQuery ??= new RadiusQuery(this, this.#world, this.#world.game.up)
-    this.#radiusQuery.visit(visit)
+    return this.#radiusQuery
   }
 
   /** The index that a query should ask. Undefined if the table is small, or its entities have no position. */
@@ -157,6 +168,17 @@ export class Table implements Iterable<View> {
   }
 }
 if (FULL_TEXTS) actAsArray(Table.prototype)
+
+function noEntity({ name }: CompiledEntity): Error {
+  return usageError(
+    'BAD_ARGUMENT',
+    `${name}.around`,
+    FULL_TEXTS && [
+      `the first argument of ${name}.around is no entity.`,
+      `To search around a point, call ${name}.within(x, y, radius, visit).`,
+    ],
+  )
+}
 
 /** The iterator returns itself as the result of each step, so that a loop allocates only one object. */
 class TableIterator implements Iterator<View> {

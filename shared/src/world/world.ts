@@ -49,6 +49,7 @@ import {
 } from './input-view.ts'
 import type { Lifetimes } from './lifetimes.ts'
 import type { OpaqueIds } from './opaque-id.ts'
+import type { PathSweep } from './radius-query.ts'
 import { rememberTable } from './scratch-world-copy.ts'
 import { Table, type TableHost } from './table.ts'
 
@@ -144,6 +145,8 @@ export class World implements TableHost {
   onDespawn: ((typeIndex: number, row: number) => void) | undefined
   /** @internal Set in the world of a room with interest management. */
   declare witness: SpawnListener | undefined
+  /** @internal Set in the world of a room that runs late inputs. */
+  declare sweep: PathSweep | undefined
   /** @internal Set in the simulated worlds of rooms and players. */
   releases: Releases | undefined
   /** @internal Set in the world of a server's room, if its game has timers. */

@@ -261,3 +261,24 @@ describe('placeIndex', () => {
     expect(() => worldOf(fields, { index })).toThrow(message)
   })
 })
+
+describe('around', () => {
+  const idsAround = (world: World, centre: unknown, radius: number): number[] => {
+    const ids: number[] = []
+    world.table(1).around(centre as View, radius, ({ id }) => void ids.push(id))
+    return ids
+  }
+
+  it.each([place, float32()])('searches around an entity, also one that is gone', (field) => {
+    const world = worldOf({ x: field, y: field }, {})
+    const [centre, near, far] = [add(world, 1.5, -2), add(world, 4.5, 2), add(world, 4.75, 2)]
+    expect(idsAround(world, centre, 5)).toEqual([centre.id, near.id])
+    world.despawn(centre)
+    world.settle()
+    expect(idsAround(world, centre, 6)).toEqual([near.id, far.id])
+  })
+
+  it.each([undefined, 3, { x: 1, y: 2 }])('refuses %j, and names `within`', (centre) => {
+    expect(() => idsAround(worldOf({ x: place, y: place }, {}), centre, 1)).toThrow(/no entity.*dot\.within/s)
+  })
+})

@@ -41,8 +41,6 @@ export interface Trace {
   readonly drawn: Series<number>
   /** For each resume: the last tick before it, and how many players were connected at once after it. */
   readonly resumes: { readonly tick: number; players: number }[]
-  /** By tick: how far the seats that catch up are behind, in ticks. Only corrections read it. */
-  readonly behindTicks: Record<number, number>
   /** The tick at `calmMs`. */
   calmUntilTick: number
 }

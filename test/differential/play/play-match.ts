@@ -40,7 +40,7 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
   useSameSecrets(match.seed)
   const endMs = match.seconds * 1000
   const { calmMs } = match
-  const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], behindTicks: {}, calmUntilTick: 0 }
+  const trace: Trace = { states: {}, logs: {}, bytes: {}, drawn: {}, resumes: [], calmUntilTick: 0 }
   const server = new ServerRecorder(game, trace)
   const screens = new RenderRecorder(game)
   // Screens are compared only during the calm.
@@ -65,11 +65,6 @@ export async function playMatch({ game, rules, bots }: Program, { match, mode, r
       const room = host.rooms.get(ROOM)
       if (room === undefined || room.tick === server.tick) return
       server.readRoom(room)
-      for (const { input } of host.runner.roomNamed(ROOM)?.seats.players ?? []) {
-        const open = input.wait?.open
-        if (open?.isBehind)
-          trace.behindTicks[room.tick] = (trace.behindTicks[room.tick] ?? 0) + room.tick + 1 - open.fromTick
-      }
       if (mode !== 'replay' && isDrawn()) screens.readServer(room.world, room.tick)
     },
   })

@@ -6,11 +6,11 @@ import { RankedMatch } from '../../../server/src/features/ranked/ranked-match.ts
 import { SpectatorFeed } from '../../../server/src/features/spectators/spectator-feed.ts'
 import { SeatReservations } from '../../../server/src/host/seat-reservations.ts'
 import { IdleDetector } from '../../../server/src/room/idle/idle-detector.ts'
+import { SkippedPaths } from '../../../server/src/room/late-inputs/skipped-paths.ts'
 import { Lifecycle } from '../../../server/src/room/lifecycle/lifecycle.ts'
 import { PlayerTeams } from '../../../server/src/room/players/player-team.ts'
 import { StateViews } from '../../../server/src/room/players/state-views.ts'
 import { FailedCalls } from '../../../server/src/room/rules/failed-calls.ts'
-import { PositionChecks } from '../../../server/src/room/rules/position-checks.ts'
 import { TickTimers } from '../../../server/src/room/rules/tick-timers.ts'
 import { replacing, type SeededBug } from './seeded-bug.ts'
 
@@ -25,9 +25,9 @@ const SMALL = { shards: 3, withinSeeds: 20 } as const
 
 export const FEATURE_MISTAKES: readonly SeededBug[] = [
   {
-    name: 'a player who catches up passes positions that no code has seen',
+    name: 'queries miss the positions that a player skips in a catch-up',
     what: 'a stall carries a hero through a thin laser',
-    plant: replacing(PositionChecks.prototype, 'mayMoveOn', () => () => true),
+    plant: replacing(SkippedPaths.prototype, 'publish', () => () => {}),
     features: ['stalls'],
     faults: [],
     breaks: 'laser crossed unharmed',

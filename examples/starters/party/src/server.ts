@@ -100,7 +100,7 @@ function playCoins(room: Room): void {
     room.spawn('coin', { x: Math.cos(angle) * distance, y: Math.sin(angle) * distance })
   }
   for (const animal of room.world.animal) {
-    room.world.coin.within(animal.x, animal.y, SIZE + 3, (coin) => {
+    room.world.coin.around(animal, SIZE + 3, (coin) => {
       score(room, animal, 1)
       room.emit('coin', { x: coin.x, y: coin.y })
       room.despawn(coin)

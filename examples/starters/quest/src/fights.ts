@@ -68,7 +68,7 @@ export function bite(room: Room, blow: Blow): void {
 }
 
 export function pickUp(room: Room, hero: Hero): void {
-  room.world.loot.within(hero.x, hero.y, 1.5 * TILE, (loot) => {
+  room.world.loot.around(hero, 1.5 * TILE, (loot) => {
     const { x, y, item, life } = loot
     // Players should see loot before it is gone.
     if (life > LOOT_SECONDS - 0.5 || (item === 'crown' && hero.hasCrown) || !put(hero.bag, item)) return

@@ -74,7 +74,7 @@ export class LateReads implements LateWorld {
 
   beforeTable(index: number): void {
     const { seats } = this.gate
-    this.steppingType = this.gate.looks.stepping = index
+    this.steppingType = index
     if (index !== this.ticks.firstReader) return
     for (let seat = 1; seat < seats.length; seat++)
       if ((seats[seat]?.kind ?? 'final') !== 'final') return this.ticks.record()
@@ -82,7 +82,6 @@ export class LateReads implements LateWorld {
 
   read(): World | undefined {
     if (this.reading !== undefined) return this.show(this.reading)
-    this.gate.looks.note()
     if (this.steppingType < this.ticks.firstReader && this.mayRunLate()) this.ticks.addReader(this.steppingType)
     return undefined
   }

@@ -22,7 +22,6 @@ import {
 } from '@tickmesh/shared/internal'
 import type { CatchUpPace } from './catch-up-pace.ts'
 import { InputReaders } from './input-readers.ts'
-import { LookingTypes } from './looking-types.ts'
 import type { OpenTicks } from './open-ticks.ts'
 import { OpenTicksBackup } from './open-ticks-backup.ts'
 import type { PredictedTicks } from './predicted-ticks.ts'
@@ -44,7 +43,6 @@ export class OpenTickGate implements StepGate {
   isAskedForInputs = false
   /** True while all entities but the stepping one are `WATCHED`. */
   isWatching = false
-  readonly looks: LookingTypes
   private readonly sim: Simulation
   readonly readers: InputReaders
   private readonly pace: CatchUpPace
@@ -67,7 +65,6 @@ export class OpenTickGate implements StepGate {
     this.seats = Array.from({ length: sim.game.seatRows })
     this.backups = this.seats.map(() => new OpenTicksBackup())
     this.moved = new Uint8Array(Math.max(0, ...sim.game.entities.map(({ columns }) => columns)))
-    this.looks = new LookingTypes(sim.game.entities.length)
     this.readers = new InputReaders(sim)
     sim.gate = sim.context.gate = this
     sim.world.onEffect = (entity) => this.onEffect(entity as View | undefined)
@@ -86,7 +83,6 @@ export class OpenTickGate implements StepGate {
   end(): void {
     const { seats } = this
     this.endLateTick()
-    this.looks.stepping = this.sim.game.entities.length
     for (let seat = 1; seat < seats.length; seat++) seats[seat]?.endTick(this.sim.world)
   }
 
@@ -111,12 +107,7 @@ export class OpenTickGate implements StepGate {
     for (const open of late === undefined ? this.seats : [late]) if (open) this.backups[open.seat]?.restore(open)
   }
 
-  onLook(): void {
-    this.looks.note()
-    this.watchOthers()
-  }
-
-  private watchOthers(): void {
+  watchOthers(): void {
     const { stepping } = this
     if (this.running === undefined || this.isWatching) return
     this.watch(true)

@@ -69,8 +69,12 @@ export class OpenTicks {
   /** Call this before an open tick changes the entity. */
   prepare(entity: SavedEntity, presentTick: number): void {
     if (!entity.isSaved) entity.row.save()
-    else mergeWrites(this, entity, presentTick)
+    else this.mergeWrites(entity, presentTick)
     entity.isSaved = entity.isMerged = true
+  }
+
+  private mergeWrites(entity: SavedEntity, tick: number): void {
+    if (entity.isSaved && !entity.row.mergeWrites(tick, this.fromTick)) this.mustClose = true
   }
 
   /** Call this afterwards. Returns whether the entity has changed. */
@@ -93,7 +97,7 @@ export class OpenTicks {
         this.mustClose ||= this.areLinked && entity.isSaved
         entity.isSaved = entity.isBehind = false
         hasLost = true
-      } else if (!entity.isMerged) mergeWrites(this, entity, world.tick + 1)
+      } else if (!entity.isMerged) this.mergeWrites(entity, world.tick + 1)
       entity.isMerged = false
       if (entity.isSaved) entity.row.keepBlocks(world, this.fromTick)
     }
@@ -102,7 +106,11 @@ export class OpenTicks {
 
   /** Puts the entities back to before the first open tick. Returns false, and changes nothing, if it is too late for that. */
   takeBack(world: World, presentTick: number): boolean {
-    mergeAllWrites(this, presentTick)
+    for (let i = 0; i < this.count; i++) {
+      const entity = this.entities[i] as SavedEntity
+      if (entity.belongsTo(this.seat)) this.mergeWrites(entity, presentTick)
+      else this.mustClose ||= this.areLinked && entity.isSaved
+    }
     if (this.mustClose) return false
     this.shownHash = this.hashShown()
     for (let i = 0; i < this.count; i++) {
@@ -170,25 +178,4 @@ export function sortForSteps({ entities, count }: OpenTicks): void {
 
 function stepsAfter(a: SavedEntity, b: SavedEntity): boolean {
   return a.type === b.type ? a.view.id > b.view.id : a.type.index > b.type.index
-}
-
-/** Revokes a postponement of this tick of the room, unless other code has built on the open ticks meanwhile. */
-export function revokePostponement(open: OpenTicks, presentTick: number): void {
-  mergeAllWrites(open, presentTick)
-  if (open.mustClose) return
-  if (open.fromTick < 0) return open.close()
-  open.isBehind = false
-  for (let i = 0; i < open.count; i++) (open.entities[i] as SavedEntity).isBehind = false
-}
-
-function mergeAllWrites(open: OpenTicks, presentTick: number): void {
-  for (let i = 0; i < open.count; i++) {
-    const entity = open.entities[i] as SavedEntity
-    if (entity.belongsTo(open.seat)) mergeWrites(open, entity, presentTick)
-    else open.mustClose ||= open.areLinked && entity.isSaved
-  }
-}
-
-function mergeWrites(open: OpenTicks, entity: SavedEntity, tick: number): void {
-  if (entity.isSaved && !entity.row.mergeWrites(tick, open.fromTick)) open.mustClose = true
 }

@@ -1,12 +1,9 @@
 /**
- * Where other code has seen an entity in its open ticks. If a late tick ends within its own movement of such a position, a
- * look of the position checks is enough. Further away, the entity waits for their real run. So an entity that leaves the guessed
- * path catches up at twice its speed.
+ * Where other code has seen an entity in its open ticks. A late tick may stay unseen if it ends within its own movement of
+ * such a position. So an entity that leaves the guessed path catches up at twice its speed. Queries still test the positions
+ * that it has *skipped* in this tick of the room (swept-queries.ts).
  */
-import type { CompiledEntity, CompiledField, View, World } from '@tickmesh/shared/internal'
-
-/** What an entity needs before it goes on from a position: nothing, a look of the position checks, or the room's next tick. */
-export const [GO_ON, LOOK, WAIT] = [0, 1, 2]
+import { type CompiledEntity, type CompiledField, teleportsOf, type View } from '@tickmesh/shared/internal'
 
 const AXES = 3
 /** Each entry has the raw position, then its tick. */
@@ -27,15 +24,19 @@ export function pathFieldsOf(type: CompiledEntity): readonly CompiledField[] {
 }
 
 export class SeenPath {
-  private readonly type: CompiledEntity
-  private readonly view: View
+  readonly type: CompiledEntity
+  readonly view: View
   private readonly fields: readonly CompiledField[]
   readonly ticks: number
-  /** Two rings of `ticks` entries: the positions that real runs have seen, and those that have passed a look. */
+  private skips = 0
+  private teleports = 0
+  /** True if no code has seen the position after the running late tick. */
+  private isUnseen = false
+  /**
+   * Three parts of `ticks` entries: a ring of the seen positions, a ring of those that were ever skipped, and a list of those
+   * of this tick. A last entry has the position before the running late tick.
+   */
   private readonly ints: Int32Array
-  /** Two further entries: the position before the running late tick, and the baseline position. */
-  private readonly before: number
-  private readonly baseline: number
   /** The squares of that tick's movement, and of the distance to a seen position. As results, they would allocate. */
   private readonly squares = new Float64Array(2)
 
@@ -44,9 +45,7 @@ export class SeenPath {
     this.view = view
     this.fields = pathFieldsOf(type)
     this.ticks = ticks
-    this.before = 2 * ticks
-    this.baseline = this.before + 1
-    this.ints = new Int32Array((this.baseline + 1) * ENTRY_INTS).fill(-1)
+    this.ints = new Int32Array((3 * ticks + 1) * ENTRY_INTS).fill(-1)
   }
 
   /** Other code sees the entity where it is, after `tick`. */
@@ -57,58 +56,78 @@ export class SeenPath {
   /** The entity runs late ticks from where it is, after `tick`. */
   start(tick: number): void {
     this.show(tick)
-    this.store(this.before, tick)
+    this.store(3 * this.ticks, tick)
+    this.isUnseen = false
   }
 
-  /** Call this after each late tick. Returns `GO_ON`, `LOOK` or `WAIT`. */
-  advance(tick: number): number {
-    this.measure(this.before, 0)
-    this.store(this.before, tick)
-    const need = Math.min(this.needBeside(tick, 0), this.needBeside(tick - 1, 0))
-    if (need === WAIT) return WAIT
-    // A late tick that is still open runs again, and must not get a second look.
-    if (need === LOOK && this.needBeside(tick, this.ticks) !== GO_ON) return LOOK
-    if (this.squares[0] === 0) this.show(tick)
-    this.setBaseline()
-    return GO_ON
+  /** The running late tick has spawned the entity. */
+  begin(tick: number): void {
+    this.start(tick)
+    this.isUnseen = true
   }
 
-  /** What the entity needs, judged by the position after `tick` in the ring that begins with entry `ring`. */
-  private needBeside(tick: number, ring: number): number {
-    const entry = ring + (tick % this.ticks)
-    if (this.ints[entry * ENTRY_INTS + AXES] !== tick) return WAIT
-    this.measure(entry, 1)
-    if (this.squares[1] === 0) return GO_ON
-    return (this.squares[1] as number) <= (this.squares[0] as number) ? LOOK : WAIT
+  /** Call this after each late tick. Returns false if the entity must wait here until other code has seen it. */
+  advance(tick: number): boolean {
+    const { ticks, squares } = this
+    this.measure(3 * ticks, 0)
+    this.store(3 * ticks, tick)
+    const isSeen = this.isAt(0, tick) || this.isAt(0, tick - 1)
+    // Without movement, other code sees each place at which the entity has stood.
+    if (isSeen && squares[0] === 0) this.show(tick)
+    // A late tick that is still open runs again, and queries must not meet it twice.
+    this.isUnseen = !isSeen && !this.isAt(ticks, tick)
+    return isSeen || ((this.isNear(tick) || this.isNear(tick - 1)) && this.skips < ticks)
   }
 
-  /**
-   * From now on, dry runs are compared with one at this position. It stays while the position checks react, so that they see each
-   * position in a wide hazard, and not only the first.
-   */
-  setBaseline(): void {
-    this.store(this.baseline, 0)
-  }
-
-  /** The entity may go on from where it is, after `tick`. */
-  pass(tick: number): void {
+  /** The entity goes on from where `advance` has found it. Returns true if that is its first skip in this tick. */
+  leave(tick: number): boolean {
+    if (!this.isUnseen) return false
     this.store(this.ticks + (tick % this.ticks), tick)
-    this.setBaseline()
+    this.store(2 * this.ticks + this.skips, tick)
+    return ++this.skips === 1
   }
 
-  /** The entity is new, so its baseline is a world without it. */
-  clearBaseline(): void {
-    this.ints[this.baseline * ENTRY_INTS + AXES] = -1
+  /** The late ticks of this tick have run. */
+  endCatchUp(): void {
+    this.teleports = teleportsOf(this.type, this.view.ints, this.view.row)
   }
 
-  /** Call this in a transaction that will be undone. */
-  moveToBaseline(world: World): void {
+  /** The number of skipped positions that queries test. A respawn leaves the path behind, so that no hazard kills twice. */
+  get skipped(): number {
+    const { type, view } = this
+    return view.alive && teleportsOf(type, view.ints, view.row) === this.teleports ? this.skips : 0
+  }
+
+  forgetSkipped(): void {
+    this.skips = 0
+  }
+
+  /** Puts the entity at a skipped position. The same call takes it back, and must come before anything else changes. */
+  swap(skip: number): void {
     const { fields, ints, view } = this
-    const at = this.baseline * ENTRY_INTS
-    if (ints[at + AXES] === -1) return world.despawn(view)
-    for (let axis = 0; axis < fields.length; axis++)
-      world.ints[(fields[axis] as CompiledField).offset + view.row] = ints[at + axis] as number
-    world.table(this.type.index).places?.moved(view.row)
+    const at = (2 * this.ticks + skip) * ENTRY_INTS
+    for (let axis = 0; axis < fields.length; axis++) {
+      const cell = (fields[axis] as CompiledField).offset + view.row
+      const present = view.ints[cell] as number
+      view.ints[cell] = ints[at + axis] as number
+      ints[at + axis] = present
+    }
+  }
+
+  private isAt(ring: number, tick: number): boolean {
+    return this.measureTo(ring, tick) && this.squares[1] === 0
+  }
+
+  private isNear(tick: number): boolean {
+    return this.measureTo(0, tick) && (this.squares[1] as number) <= (this.squares[0] as number)
+  }
+
+  /** Returns false if the ring that begins with entry `ring` has no position for `tick`. */
+  private measureTo(ring: number, tick: number): boolean {
+    const entry = ring + (tick % this.ticks)
+    if (this.ints[entry * ENTRY_INTS + AXES] !== tick) return false
+    this.measure(entry, 1)
+    return true
   }
 
   private store(entry: number, tick: number): void {

@@ -38,11 +38,6 @@ export class RoomRandom {
     this.steps = new SecretDraws(this.#ofSteps)
   }
 
-  /** How many numbers the rules have drawn. */
-  get drawn(): number {
-    return this.#drawn
-  }
-
   beginTick(): void {
     this.#drawnBeforeTick = this.#drawn
     this.#repeated = this.#repeatedNext

@@ -26,8 +26,6 @@ export class Transaction {
   hasWritten = true
   /** Numbers the transactions, so that a part can record in which one it has changed. */
   serial = 0
-  /** Counts the writes of the rules, also undone ones. It wraps around. */
-  writes = 0
   readonly #undos: Action[] = []
   readonly #held: Action[] = []
   readonly #finishers: Action[] = []
@@ -39,7 +37,6 @@ export class Transaction {
   #isEnding = false
   #isServerWriting = false
   readonly #isTicking: () => boolean
-  readonly #undoWorld: readonly Action[] = [() => this.world.undoTo(this.#starts[3 * this.#depth + 2] as number)]
 
   constructor(world: World, isTicking: () => boolean) {
     this.#isTicking = isTicking
@@ -49,11 +46,6 @@ export class Transaction {
   /** How many transactions are open. */
   get depth(): number {
     return this.#depth
-  }
-
-  /** How many undos and held actions the open transactions have. */
-  get entries(): number {
-    return this.#undos.length + this.#held.length
   }
 
   begin(): void {
@@ -71,7 +63,6 @@ export class Transaction {
     if (this.#depth === 0) throw outsideCall()
     if (!this.hasWritten) this.listeners.onFirstWrite?.()
     this.hasWritten = true
-    this.writes = (this.writes + 1) % 2 ** 30
   }
 
   /** Like `beforeWrite`, for a write to the world. Returns false if it is the server's own, and so needs no undo. */
@@ -142,13 +133,11 @@ export class Transaction {
 
   rollBack(): void {
     const at = 3 * --this.#depth
-    const undos = this.#starts[at] as number
+    const [undos = 0, held = 0, world = 0] = this.#starts.slice(at)
     this.#finishers.length = 0
     this.#flushers.length = 0
-    this.#held.length = this.#starts[at + 1] as number
-    // Dry runs end here in each tick of a catch-up. If they have only changed the world, this allocates nothing.
-    if (this.#undos.length === undos) this.#end(this.#undoWorld)
-    else this.#end([...this.#undoWorld, ...this.#undos.splice(undos).reverse()])
+    this.#held.length = held
+    this.#end([() => this.world.undoTo(world), ...this.#undos.splice(undos).reverse()])
   }
 
   #end(actions: readonly Action[]): void {

@@ -5,7 +5,6 @@
 import { NetError } from '@tickmesh/shared'
 import { MAX_EVENTS_PER_TICK, type QueuedCommand, readEvent } from '@tickmesh/shared/internal'
 import type { EventAudiences } from '../../interest/event-audiences.ts'
-import { Habits } from '../late-inputs/habits.ts'
 import type { Match } from '../match/match.ts'
 import { Culprit, type FailedCall } from './culprit.ts'
 import type { Continuation, HookRunner } from './hook-runner.ts'
@@ -15,15 +14,12 @@ export class CommandDispatcher {
   onThrow: (failed: FailedCall) => void = () => {}
   /** True once a step has sent a command without a press. Its handler may then compare positions in each tick. */
   hasUnpromptedCommands = false
+  /** The seat whose step has sent the running command, or 0. */
+  senderSeat = 0
   /** Only with interest management. */
   audiences: EventAudiences | undefined = undefined
-  /** The last tick with a command of a kind that comes in most ticks, and 1 for each entity type that has sent one. */
-  habitTick = -1
-  readonly habitualSenders: Uint8Array
   /** For each command of the tick, the code that has sent it. */
   private readonly senders: Culprit[] = []
-  /** The kinds of command that steps send in most ticks. */
-  private readonly habits: Habits
   private readonly match: Match
   private readonly hookRunner: HookRunner
   private events: { readonly event: Int32Array; readonly audience: Int32Array | undefined }[] = []
@@ -33,8 +29,6 @@ export class CommandDispatcher {
     this.match = match
     this.hookRunner = hookRunner
     const { context, game, inputs } = match.sim
-    this.habitualSenders = new Uint8Array(game.entities.length)
-    this.habits = new Habits(game.commands.length)
     match.writes.waitingEvents = () => this.events.length
     if (game.commands.length === 0) return
     const commanded = () => {
@@ -76,36 +70,14 @@ export class CommandDispatcher {
       for (let i = 0; i < commands.length; i++) {
         const sender = this.senders[i] as Culprit
         if (timerReads !== undefined) timerReads.commandSender = sender.entity
+        this.senderSeat = sender.seat
         this.call(commands[i] as QueuedCommand, sender)
       }
     } finally {
       if (timerReads !== undefined) timerReads.commandSender = 0
+      this.senderSeat = 0
       this.inCommands = false
     }
-  }
-
-  /** For a dry run: passes the handler of each command that comes in most ticks to `visit`, since it may compare positions. */
-  runHabitual(visit: (run: () => unknown) => void): void {
-    const { commands } = this.match.sim
-    for (let i = 0; i < commands.length; i++) {
-      const command = commands[i] as QueuedCommand
-      if (this.habits.has(command.index, this.match.tick)) visit(this.handlerOf(command))
-    }
-  }
-
-  private noteHabit({ index }: QueuedCommand, sender: Culprit): void {
-    const { sim, tick } = this.match
-    this.habits.note(index, tick)
-    if (!this.habits.has(index, tick)) return
-    this.habitTick = tick
-    const type = sender.typeIn(sim)
-    if (type !== undefined) this.habitualSenders[type.index] = 1
-  }
-
-  private handlerOf({ index, values }: QueuedCommand): () => unknown {
-    const { hookRunner, match } = this
-    const { name = '' } = match.game.commands[index] ?? {}
-    return () => hookRunner.rules.commands?.[name]?.(hookRunner.room, values)
   }
 
   private emitQueued(): void {
@@ -125,15 +97,14 @@ export class CommandDispatcher {
     }
   }
 
-  private call(command: QueuedCommand, culprit: Culprit): void {
+  private call({ index, values }: QueuedCommand, culprit: Culprit): void {
     const { hookRunner, match } = this
-    const { name = '' } = match.game.commands[command.index] ?? {}
-    if (hookRunner.rules.commands?.[name] === undefined) return
-    // A step that reacts to its own player's presses watches no position.
-    if (!match.sim.inputs.hasPress(culprit.seat)) this.noteHabit(command, culprit)
+    const { name = '' } = match.game.commands[index] ?? {}
+    const { commands } = hookRunner.rules
+    if (commands?.[name] === undefined) return
     let result: unknown
     try {
-      result = hookRunner.transact(undefined, this.handlerOf(command))
+      result = hookRunner.transact(undefined, () => commands[name]?.(hookRunner.room, values))
     } catch (error) {
       return this.onThrow({ culprit, name: `commands.${name}`, error })
     }

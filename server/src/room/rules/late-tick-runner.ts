@@ -3,19 +3,18 @@
  * world. The commands of each late tick are carried out before the next one, and its events belong to the present tick.
  */
 import { clearSlots, EVENT_INDEX, EVENT_KEY, isKeyOfTick, type View } from '@tickmesh/shared/internal'
+import type { UntypedRules } from '../api/check-rules.ts'
 import { CatchUpPace } from '../late-inputs/catch-up-pace.ts'
 import { copyLateEntity, type LateEntityCopy, loadLateEntity } from '../late-inputs/late-entity-copy.ts'
 import { LateReads } from '../late-inputs/late-reads.ts'
 import { LaterWrites } from '../late-inputs/later-writes.ts'
 import { OpenTickGate } from '../late-inputs/open-tick-gate.ts'
-import { OpenTicks, revokePostponement, runsInTick, sortForSteps } from '../late-inputs/open-ticks.ts'
+import { OpenTicks, runsInTick, sortForSteps } from '../late-inputs/open-ticks.ts'
 import { PredictedTicks } from '../late-inputs/predicted-ticks.ts'
 import type { SavedEntity } from '../late-inputs/saved-entity.ts'
-import { GO_ON, LOOK } from '../late-inputs/seen-path.ts'
 import type { Match } from '../match/match.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import type { CommandDispatcher } from './command-dispatcher.ts'
-import { type PositionCheckParts, PositionChecks } from './position-checks.ts'
 import type { StepTransaction, TickSteps } from './step-transaction.ts'
 
 /** What a crash file needs to repeat a tick in which late inputs have run. */
@@ -26,8 +25,11 @@ export interface LateFailure {
   readonly entities: readonly LateEntityCopy[]
 }
 
-interface RunnerParts extends PositionCheckParts {
+interface RunnerParts {
+  readonly match: Match
+  readonly rules: UntypedRules
   readonly steps: StepTransaction
+  readonly commands: CommandDispatcher
 }
 
 /** All rooms share this memory. */
@@ -41,7 +43,6 @@ export class LateTickRunner {
   private readonly transaction: StepTransaction
   private readonly commands: CommandDispatcher
   private readonly pace: CatchUpPace
-  private readonly positionChecks: PositionChecks
   private readonly reads: LateReads
   private readonly maxWaitMs: number
   /** The number of entities of each type before the late tick. */
@@ -53,11 +54,6 @@ export class LateTickRunner {
   /** How many events the present tick had before the late one. */
   private eventsBefore = 0
   private hasSkipped = false
-  private pausedSeats = 0
-  /** 1 for each seat that has begun a catch-up in this tick, with a rollback too long for interpolation to hide. */
-  private readonly wentFar: Uint8Array
-  /** True if such a catch-up has changed a public field. */
-  private mayJump = false
   private laterWrites: LaterWrites | undefined = undefined
   private readonly steps: TickSteps = {
     step: () => this.step(this.running as OpenTicks),
@@ -73,19 +69,16 @@ export class LateTickRunner {
   private readonly runInPast = (): boolean => this.reads.step(this.running as OpenTicks, this.tick, this.runSteps)
   private readonly timerClock = { tick: 0, tickOf: (view: object): number => this.timerTickOf(view as View) }
 
-  constructor(parts: RunnerParts, maxWaitMs: number) {
-    const { match, hooks, steps, commands } = parts
+  constructor({ match, rules, steps, commands }: RunnerParts, maxWaitMs: number) {
     this.maxWaitMs = maxWaitMs
     this.match = match
     this.transaction = steps
     this.commands = commands
-    this.pace = new CatchUpPace(match.sim, hooks.rules, commands, maxWaitMs)
+    this.pace = new CatchUpPace(match.sim, rules, commands, maxWaitMs)
     const predictedTicks = new PredictedTicks(match.sim, match.history, match.origins.pathTicks)
     this.gate = new OpenTickGate(match.sim, predictedTicks, this.pace)
-    this.positionChecks = new PositionChecks(parts, this.gate, this.pace)
     this.reads = new LateReads(match, this.gate, maxWaitMs)
     this.counts = new Int32Array(match.game.entities.length)
-    this.wentFar = new Uint8Array(match.game.seatRows)
     match.origins.latePath = (entity, tick) => this.pathOf(entity, tick)
   }
 
@@ -114,48 +107,19 @@ export class LateTickRunner {
       gate.seats[seat] = open
     }
     gate.predictedTicks.dropOld(oldestTick)
-    this.positionChecks.beginTick()
-    this.pausedSeats = 0
-    this.mayJump = false
-    for (let i = 0; i < players.length && !match.isOver; i++) this.start(players[i] as ServerPlayer)
-    // All paused seats share a look, so its cost does not grow with their number.
-    while (this.pausedSeats > 0 && !match.isOver) {
-      const mayPass = this.positionChecks.mayMoveOn()
-      this.pausedSeats = 0
-      for (let i = 0; i < players.length; i++) this.resume(players[i] as ServerPlayer, mayPass)
+    this.pace.skipped.clear()
+    let mayJump = false
+    for (let i = 0; i < players.length && !match.isOver; i++) {
+      const player = players[i] as ServerPlayer
+      const { wait } = player.input
+      const wasBehind = wait?.open.isBehind
+      const fromTick = wait?.begin(tick) ?? tick
+      const hasJumped = wait !== undefined && fromTick < tick && this.catchUp(player, wait.open, fromTick)
+      // Reporting late ticks that have moved nothing would reveal that a hidden field keeps their player awake.
+      if (tick - fromTick > SMOOTH_TICKS && hasJumped && !wasBehind) mayJump = true
     }
-    for (let i = 0; this.mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
-  }
-
-  private start(player: ServerPlayer): void {
-    const { sim, tick } = this.match
-    const { wait } = player.input
-    if (wait === undefined) return
-    const { open } = wait
-    const wasBehind = open.isBehind
-    const fromTick = wait.begin(tick)
-    if (fromTick === tick) return
-    // Journals have one input for each tick, so standbys and recordings get the result of this one.
-    sim.inputs.isRepeatable = false
-    this.firstTick = fromTick
-    this.wentFar[open.seat] = Number(!wasBehind && tick - fromTick > SMOOTH_TICKS)
-    this.pace.start(open, fromTick - 1, wasBehind)
-    for (let i = 0; i < open.count; i++) {
-      const entity = open.entities[i] as SavedEntity
-      sim.world.timerReads?.stepGoesBack(entity.view.id, Math.max(fromTick, entity.fromTick))
-    }
-    this.catchUp(player, open, fromTick)
-  }
-
-  /** Unless the seat `mayPass`, its next late tick stays postponed, and ends the catch-up for this tick. */
-  private resume(player: ServerPlayer, mayPass: boolean): void {
-    const open = player.input.wait?.open
-    if (open === undefined || !this.pace.isPaused(open.seat)) return
-    const fromTick = this.pace.pausedTicks[open.seat] ?? -1
-    this.pace.pausedTicks[open.seat] = this.firstTick = -1
-    this.pace.endPause(open, fromTick - 1, mayPass)
-    if (mayPass) revokePostponement(open, this.match.tick)
-    this.catchUp(player, open, fromTick)
+    this.pace.skipped.publish()
+    for (let i = 0; mayJump && i < players.length; i++) (players[i] as ServerPlayer).input.takenBackTick = tick
   }
 
   /** Call this when the inputs of the present tick are resolved. */
@@ -167,15 +131,23 @@ export class LateTickRunner {
     }
   }
 
-  /** Runs late ticks until the seat has caught up, must wait for the room's next tick, or pauses for a look. */
-  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number): void {
+  /** Returns whether the late ticks have changed a public field. */
+  private catchUp(player: ServerPlayer, open: OpenTicks, fromTick: number): boolean {
     const { seat, input } = player
     const { gate, match, pace } = this
     const { presses } = this.transaction
     const { sim, origins, tick: presentTick } = match
     const worldTick = sim.world.tick
+    // Journals have one input for each tick, so standbys and recordings get the result of this one.
+    sim.inputs.isRepeatable = false
     sim.events.begin(presentTick, gate.lateEvents)
-    for (let tick = fromTick; tick < presentTick && !pace.isPaused(seat) && !match.isOver; tick++) {
+    this.firstTick = fromTick
+    pace.start(open, fromTick - 1)
+    for (let i = 0; i < open.count; i++) {
+      const entity = open.entities[i] as SavedEntity
+      sim.world.timerReads?.stepGoesBack(entity.view.id, Math.max(fromTick, entity.fromTick))
+    }
+    for (let tick = fromTick; tick < presentTick && !match.isOver; tick++) {
       sim.inputs.clear()
       const inputTick = input.resolveTick(tick, seat, sim)
       if (open.kind === 'postponed') break
@@ -184,15 +156,11 @@ export class LateTickRunner {
       if (!this.runTick(open, tick)) presses.refuse(player)
       gate.showPresses(open)
       origins.forget()
-      const need = pace.advance(open, tick)
-      if (need !== GO_ON) gate.postpone(open, tick + 1)
-      if (need === LOOK) pace.pausedTicks[seat] = tick + 1
+      if (!pace.mayGoOn(open, tick)) gate.postpone(open, tick + 1)
     }
     gate.lateEvents = sim.events.count(presentTick)
     sim.world.tick = worldTick
-    if (pace.isPaused(seat)) this.pausedSeats++
-    // Reporting late ticks that have moved nothing would reveal that a hidden field keeps their player awake.
-    else if (open.caughtUp() && this.wentFar[seat] === 1) this.mayJump = true
+    return open.caughtUp()
   }
 
   /** Call this after a throw in the room's tick, before its undo. Undefined if no late tick has run in it. */

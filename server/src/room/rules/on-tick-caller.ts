@@ -1,4 +1,4 @@
-/** Calls `rules.onTick`, leaves it out for a while after a throw, and records whether it has done anything. */
+/** Calls `rules.onTick`, and leaves it out for a while after a throw. */
 import type { UntypedRules } from '../api/check-rules.ts'
 import type { Match } from '../match/match.ts'
 import { BackOff } from './back-off.ts'
@@ -12,15 +12,10 @@ interface Hooks {
 }
 
 export class OnTickCaller {
-  /** The last tick in which `onTick` has written, drawn a random number, thrown, or returned a promise. */
-  actedInTick = -1
-  /** True if its last call has returned a promise. */
-  isAsync = false
-  /** The bare function, without a transaction. */
-  readonly run = (): unknown => this.#hooks.rules.onTick?.(this.#hooks.room)
   readonly #hooks: Hooks
   readonly #match: Match
   readonly #backOff: BackOff<'onTick'>
+  readonly #run = (): unknown => this.#hooks.rules.onTick?.(this.#hooks.room)
 
   constructor(hooks: Hooks, match: Match) {
     this.#hooks = hooks
@@ -28,22 +23,14 @@ export class OnTickCaller {
     this.#backOff = new BackOff(match.game.tickRate)
   }
 
-  /** While a player catches up, this may be called again within a tick. */
   call(): void {
-    if (this.#hooks.rules.onTick === undefined) return
-    const { transaction, random, tick } = this.#match
-    if (this.#backOff.waits('onTick', tick)) return
-    const { writes } = transaction
-    const { drawn } = random
-    this.#transact(this.run)
-    if (transaction.writes !== writes || random.drawn !== drawn || this.isAsync || this.#backOff.has('onTick'))
-      this.actedInTick = tick
+    if (this.#hooks.rules.onTick !== undefined && !this.#backOff.waits('onTick', this.#match.tick))
+      this.#transact(this.#run)
   }
 
   #transact(run: () => unknown): void {
     try {
       const result = this.#hooks.transact(undefined, run)
-      this.isAsync = result instanceof Promise
       if (result instanceof Promise) this.#defer(result)
       else this.#backOff.forget('onTick')
     } catch (error) {

@@ -164,20 +164,6 @@ export class TickTimers implements StateOwner {
     }
   }
 
-  /** Passes the function of each timer that repeats in every tick to `visit`. Returns whether there is one. */
-  runInEachTick(tick: number, visit?: (run: () => unknown) => void): boolean {
-    const { waiting } = this
-    let isFound = false
-    // A function may start and cancel timers, so the list can change meanwhile.
-    for (let i = waiting.length - 1; i >= 0 && (waiting[i]?.dueTick ?? 0) <= tick + 1; i--) {
-      const timer = waiting[i]
-      if (timer?.everyTicks !== 1) continue
-      isFound = true
-      visit?.(timer.run)
-    }
-    return isFound
-  }
-
   private runAlarms(tick: number): void {
     for (const alarm of this.alarms) if (alarm.dueTick <= tick && this.alarms.delete(alarm)) alarm.run()
   }

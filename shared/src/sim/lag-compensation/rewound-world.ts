@@ -3,7 +3,7 @@
 import { checkStepOptions } from '#check-options'
 import { FULL_TEXTS } from '#texts'
 import type { CollectionBlockStore } from '../../blocks/collection-block-store.ts'
-import type { Hit, HitFinder, Present, RayQuery, TeleportCheck } from '../../collision/hit-finder.ts'
+import type { Finder, Hit, Present, RayQuery, TeleportCheck } from '../../collision/hit-finder.ts'
 import { checkRayStop } from '../../collision/ray-obstacles.ts'
 import { LOCKED_PAST } from '../../fields/row-view.ts'
 import type { CompiledEntity, CompiledGame } from '../../game/compiled-game.ts'
@@ -15,9 +15,7 @@ import { interpolate } from '../../world/interpolation.ts'
 import type { Lifetimes } from '../../world/lifetimes.ts'
 import { World } from '../../world/world.ts'
 
-export type { Hit, Present, RayQuery }
-
-export type Finder = Pick<HitFinder, keyof HitFinder>
+export type { Finder, Hit, Present, RayQuery }
 
 export type Visit = (id: number, type: string, part?: string, teleported?: true) => void
 

@@ -16,6 +16,17 @@ const nearestLaser = (x: number): number => 1 + Math.round((x + SIZE) / LASER_GA
 const offsetOf = (x: number, laser: number): number => x + SIZE - (laser - 1) * LASER_GAP
 const laserAt = (x: number): number => (Math.abs(offsetOf(x, nearestLaser(x))) <= HALF_WIDTH ? nearestLaser(x) : 0)
 
+/** A circle of this radius is a half-plane for the whole map. */
+const FAR = 1e8
+
+/** True if queries find the hero on both sides of the laser. Outside of it, only a path that was skipped can be. */
+function hasPassed({ hero: heroes }: SimWorld, id: number, laser: number): boolean {
+  let sides = 0
+  for (const side of [-FAR, FAR])
+    heroes.within(side - offsetOf(0, laser), 0, FAR + HALF_WIDTH, (hero) => void (hero.id === id && sides++))
+  return sides === 2
+}
+
 export const lasers: MakeFeature = (stage) => ({
   steps: {
     hero: {
@@ -30,29 +41,25 @@ export const lasers: MakeFeature = (stage) => ({
     },
   },
   rules: () => ({
-    onTick({ tick, world }) {
+    onTick({ id, tick, world }) {
       for (const hero of world.hero) {
         const laser = laserAt(hero.x)
-        // Only a change is noted, so that a room can go idle with a hero in a laser.
-        if (hero.laser === laser) continue
-        if (hero.laser > 0) {
+        const burn = (which: number): void => {
           while (hero.burnTicks.length < LASERS) hero.burnTicks.push(0)
-          hero.burnTicks.set(hero.laser - 1, tick)
+          hero.burnTicks.set(which - 1, tick)
         }
+        for (const near of [nearestLaser(hero.x), hero.crossed])
+          if (near > 0 && near !== laser && hasPassed(world as unknown as SimWorld, hero.id, near)) burn(near)
+        // Only a change is noted, so that a room can go idle with a hero in a laser.
+        if (hero.laser !== laser && hero.laser > 0) burn(hero.laser)
         hero.laser = laser
+        const { crossed, crossedTick, owner } = hero
+        // A culprit undoes this hook in some ticks, and it then misses a timely hero, too.
+        if (crossed === 0 || crossed === laser || stage.has('culprits')) continue
+        const burnTick = hero.burnTicks.at(crossed - 1) ?? 0
+        if (burnTick === 0 || burnTick < crossedTick - WAIT_TICKS)
+          stage.accuse('laser crossed unharmed', `${id}: seat ${owner}, laser ${crossed} in tick ${crossedTick}`)
       }
     },
   }),
-  ticked({ id, forRules }) {
-    // A culprit undoes `onTick` in some ticks, and it then misses a timely hero, too.
-    if (stage.has('culprits')) return
-    const world = forRules.world as unknown as SimWorld
-    for (const { x, laser, burnTicks, crossed, crossedTick, owner } of world.hero) {
-      // The rules see this position in the next tick.
-      if (crossed === 0 || crossed === laser || crossed === laserAt(x)) continue
-      const burnTick = burnTicks.at(crossed - 1) ?? 0
-      if (burnTick === 0 || burnTick < crossedTick - WAIT_TICKS)
-        stage.accuse('laser crossed unharmed', `${id}: seat ${owner}, laser ${crossed} in tick ${crossedTick}`)
-    }
-  },
 })
