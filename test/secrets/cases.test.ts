@@ -100,7 +100,7 @@ describe.each([
   )
 
   it('an absence between two snapshots shows nothing of it', LONG, () =>
-    play(inEachPhase([...atOnce('exit', vanish, 'footstep', appear), ...slowly('wait')]), {
+    play(inEachPhase([...atOnce('exit', vanish, 'footstep', 'jump', appear), ...slowly('wait')]), {
       ...design,
       snapshotRate: 10,
     }),

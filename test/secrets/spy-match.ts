@@ -205,8 +205,7 @@ export const SECRET = {
     act: (scene, tint) => scene.call((_, hero) => Object.assign(hero, { x: (hero.x < FAR ? 100 : FAR) + tint, tint })),
   },
   footstep: ordered('step', isSpyHidden),
-  /** Two snapshots in a row that both have an entity do show a teleport between them. */
-  jump: { ...ordered('jump', isSpyHidden), afterMs: 120 },
+  jump: ordered('jump', isSpyHidden),
   shootUnseen: ordered('shoot', isSpyHidden),
   fireUnseen: pressed('fire', isSpyHidden),
   named: {

@@ -3,6 +3,7 @@
  * sees, and how much of its byte budget is left.
  */
 import type { CompiledInterest } from './compiled-interest.ts'
+import { TeleportRecount } from './teleport-recount.ts'
 import { VisibleSetHistory } from './visible-set-history.ts'
 
 /** Unused byte budget is saved for later messages, but at most as much as a client gets in this many ms. */
@@ -22,11 +23,15 @@ export class ClientInterest {
   /** The `viewer` of the rules' functions. */
   readonly forRules: object | undefined
   readonly sent: VisibleSetHistory
+  readonly teleports = new TeleportRecount()
   /** For each seat: since which tick the client has seen this player without a break. -1: the player is hidden now. */
   readonly since: Int32Array
   /** The seats whose `since` is not -1. Only the first `shownCount` entries are valid. */
   readonly shownSeats: Uint16Array
   shownCount = 0
+  /** The set of entities that the client saw in `keptTick`, in case it gets that snapshot after the next tick. */
+  keptSeen: Int32Array | undefined = undefined
+  keptTick = -1
   /**
    * How many bits the server may send to this client now. Negative if it has already sent more than the budget allows.
    */

@@ -14,7 +14,7 @@ import {
 } from '@tickmesh/shared/internal'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import type { DeadReckoningCache } from './dead-reckoning-cache.ts'
-import { shiftedFlags } from './teleport-shifts.ts'
+import { shiftedFlags } from './teleport-recount.ts'
 import { type VisibleSetHistory, WAITING } from './visible-set-history.ts'
 
 export class ClientSnapshotRewind {
@@ -67,14 +67,16 @@ export class ClientSnapshotRewind {
   /** `fill` leaves the true counts of teleports, which lag compensation compares with the live world. This writes the client's. */
   shiftTeleports(sent: VisibleSetHistory, tick: number, out: Int32Array): void {
     const { rows, shifts } = sent
-    if (shifts === undefined) return
+    const truth = shifts && this.history.find(tick)
+    if (shifts === undefined || truth === undefined) return
     const { tables } = this.setup
     const record = sent.find(tick)
     for (let index = 0, n = sent.start(record), end = sent.end(record); index < tables.length; index++) {
       const { first, max, plan } = tables[index] as InterestTable
       for (let at = plan.flags; n < end && (rows[n] as number) < first + max; n++) {
         if (!sent.isThere(n)) continue
-        out[at] = shiftedFlags(out[at] as number, shifts[n] as number)
+        // An entity that was left out has its old count in `out`, but the shift belongs to that of `tick`.
+        out[at] = shiftedFlags(truth[plan.flags + (rows[n] as number) - first] as number, shifts[n] as number)
         at++
       }
     }

@@ -75,6 +75,8 @@ export interface CompiledInterest {
   readonly layout: SnapshotLayout
   readonly rule: UntypedInterest
   readonly errors: InterestErrors
+  /** True if `visible` or `center` decide what is seen. They can answer only for the live world. */
+  readonly asksRules: boolean
   /** The two axes or fields that give a place on the ground. Undefined if the rule has no `grid`. */
   readonly ground: Ground | undefined
   /** Maps a type's name to the two fields of its position on the ground plane. */
@@ -137,6 +139,8 @@ function extentOf(plan: TypePlan, { game, rule, ground, errors }: Declared): Ext
   const { name } = plan.type
   const given = Object.hasOwn(extents, name) ? extents[name] : undefined
   if (given === undefined) return undefined
+  if (plan.type.grid !== undefined)
+    throw refuse(`.extents names the grid "${name}".`, 'Remove it. The `cellSize` of a grid says where its cells are.')
   if (ground === undefined) throw refuse('.extents needs a grid.', 'Set `grid`, whose radius says what is near.')
   if (isAsyncFunction(given)) throw refuse(`.extents.${name} is async.`, 'It must answer at once.')
   if (typeof given === 'function') return guarded(errors, 'extents', given, undefined)
@@ -292,6 +296,7 @@ export function compileInterest(
     layout,
     rule: guardInterest(rule, errors),
     errors,
+    asksRules: rule.visible !== undefined || rule.center !== undefined,
     ground,
     grounds: new Map(tables.flatMap(({ plan, x, y }) => (x && y ? [[plan.type.name, { x: x.name, y: y.name }]] : []))),
     store,

@@ -20,12 +20,6 @@ import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import { EntityBoundsReader } from './entity-bounds.ts'
 import { Viewpoints } from './viewpoints.ts'
 
-/**
- * `center` is asked anew each time, until its calls and points in a tick add up to this. The rest of that tick uses each
- * viewer's latest answer. Otherwise each shot of an army would list all its soldiers.
- */
-const MAX_CENTRES_PER_TICK = 512
-
 export interface Onlooker {
   readonly seat: number
   readonly forRules: object | undefined
@@ -47,13 +41,6 @@ export interface OnlookerSources {
   warn(problem: string): void
 }
 
-/** The latest answer of `center` for a seat. */
-interface Centres {
-  readonly points: Viewpoints
-  tick: number
-  forRules: object | undefined
-}
-
 export class EntityViewers {
   /** How many integers a set of viewers takes. */
   readonly words: number
@@ -67,9 +54,7 @@ export class EntityViewers {
   private readonly reader = new EntityBoundsReader()
   /** For each seat: the squared distance from its nearest viewpoint to `reader.box`. */
   private readonly nearest: Float64Array
-  private readonly centres: (Centres | undefined)[]
-  private centresTick = -1
-  private centresInTick = 0
+  private readonly centres: Viewpoints
   /** The types that have a `parentRef`. */
   private readonly attachable: readonly Table[]
   /** The entity and its ancestors, up to the root. Only the first `lineLength` are valid. */
@@ -87,7 +72,7 @@ export class EntityViewers {
     this.viewers = viewers
     this.words = (seatRows + 31) >> 5
     this.nearest = new Float64Array(seatRows)
-    this.centres = Array.from({ length: seatRows }, () => undefined)
+    this.centres = new Viewpoints(setup, sources.warn)
     this.attachable = sources.world.tables.filter(({ type }) =>
       type.fields.some(({ field }) => (field as ParentField).parent),
     )
@@ -223,7 +208,7 @@ export class EntityViewers {
 
   /** Fills `nearest`, at least for these seats. */
   private measure(seats: Int32Array): void {
-    const { nearest } = this
+    const { nearest, centres } = this
     const { rule, tables } = this.setup
     for (let seat = 0; seat < nearest.length; seat++) nearest[seat] = Number.POSITIVE_INFINITY
     if (rule.center === undefined) {
@@ -233,10 +218,11 @@ export class EntityViewers {
     for (let i = rule.center === undefined ? this.sources.players.length : 0; i < this.count; i++) {
       const player = this.at(i)
       if (!player.seated || !hasBit(seats, player.seat)) continue
-      const points = this.centresOf(player)
-      for (let n = 0; n < points.target.length; n++) points.target[n] = this.reader.box[n] ?? 0
-      points.measureBox()
-      nearest[player.seat] = points.squared[0] ?? 0
+      // Any write since the last call may have changed the answer, so none is kept.
+      centres.ask(this.sources.room(), player.forRules)
+      for (let n = 0; n < centres.target.length; n++) centres.target[n] = this.reader.box[n] ?? 0
+      centres.measureBox()
+      nearest[player.seat] = centres.squared[0] ?? 0
     }
   }
 
@@ -260,24 +246,6 @@ export class EntityViewers {
       const squared = dx * dx + dy * dy
       if (squared < (nearest[seat] ?? 0)) nearest[seat] = squared
     }
-  }
-
-  private centresOf({ seat, forRules }: Onlooker): Viewpoints {
-    const tick = this.sources.openTick()
-    if (tick !== this.centresTick) this.centresInTick = 0
-    this.centresTick = tick
-    this.centres[seat] ??= { points: new Viewpoints(this.setup, this.sources.warn), tick: -1, forRules }
-    const known = this.centres[seat]
-    const { points } = known
-    if (this.centresInTick >= MAX_CENTRES_PER_TICK && known.tick === tick && known.forRules === forRules) {
-      if (points.tree === undefined) points.index()
-      return points
-    }
-    points.ask(this.sources.room(), forRules)
-    known.tick = tick
-    known.forRules = forRules
-    this.centresInTick += 1 + points.count
-    return points
   }
 
   private isNear({ seat, forRules }: Onlooker, table: InterestTable, id: number): boolean {

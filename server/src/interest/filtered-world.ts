@@ -20,7 +20,7 @@ import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import type { DeadReckoningCache } from './dead-reckoning-cache.ts'
 import { InputChangeTracker } from './input-change-tracker.ts'
 import { InputRelevancyFilter } from './input-relevancy-filter.ts'
-import { shiftedFlags } from './teleport-shifts.ts'
+import { shiftedFlags } from './teleport-recount.ts'
 import type { UpdatePrioritizer } from './update-prioritizer.ts'
 import { SHOWN_AFTER, SHOWN_BEFORE, VisiblePlayers } from './visible-players.ts'
 
@@ -202,7 +202,7 @@ export class FilteredWorld implements BodyPart {
     const { first, max, index, plan, columns, ownerColumns } = table
     const { ids, owners, flags } = plan
     const { place, isPartial } = list
-    const shifts = list.shifts.ofVisible
+    const { shifts } = list
     const { teams } = this.setup.game
     let count = 0
     let i = this.nextRow

@@ -37,7 +37,7 @@ type ExtentSize<Name extends string> =
  * player's buttons and directions, either.
  *
  * Some things cannot be hidden. Every client can find out who is in the room, and all attributes of the room and its
- * players.
+ * players. Only distance hides the cells of a grid, in whole chunks.
  *
  * The functions below run within the tick, for each viewer and snapshot. They must be quick, and can only read. All
  * spectators count as one viewer, `undefined`. If a function throws for them, they do not get that entity or event.
@@ -123,8 +123,8 @@ export interface InterestOf<S extends Shape, Room, Player> {
    *
    *     visible: (room, viewer, entity) => !isGhost(room.state, entity.owner) || isGhost(room.state, viewer?.seat)
    *
-   * It does not hide the cells of a grid. It can hide a child of a visible parent, but no ancestor of the player's own
-   * entities.
+   * It is not asked about the cells of a grid, which show even if a hidden player has changed them. It can hide a child
+   * of a visible parent, but no ancestor of the player's own entities.
    */
   visible?(room: Room, viewer: Player | undefined, entity: AnyView<S>): boolean
   /**

@@ -23,12 +23,13 @@ import { EventAudiences } from './event-audiences.ts'
 import { EventFilter } from './event-filter.ts'
 import { FilteredWorld } from './filtered-world.ts'
 import type { InterestErrors } from './guard-interest.ts'
+import { HiddenTeleports } from './hidden-teleports.ts'
 import type { UntypedInterest } from './interest-api.ts'
 import { LifetimeWitnesses, type WitnessSources } from './lifetime-witnesses.ts'
 import { RewindCache } from './rewind-cache.ts'
 import { SnapshotBodyCache } from './snapshot-body-cache.ts'
 import { UpdatePrioritizer } from './update-prioritizer.ts'
-import { type EntityRows, VisibleSetFinder } from './visible-set-finder.ts'
+import { VisibleSetFinder } from './visible-set-finder.ts'
 import { WAITING } from './visible-set-history.ts'
 
 export interface InterestSources extends Omit<WitnessSources, 'warn'> {
@@ -55,7 +56,7 @@ export class Interest implements SeatViews {
   readonly bodies: SnapshotBodyCache
   readonly onlookers: EntityViewers
   readonly scope: InterestSources['scope']
-  private readonly witnesses: LifetimeWitnesses
+  readonly hiddenTeleports: HiddenTeleports
   private readonly filteredWorld: FilteredWorld
   private readonly history: InterestSources['history']
   private readonly deadReckoning: DeadReckoningCache
@@ -92,8 +93,9 @@ export class Interest implements SeatViews {
     // Shots and kill cams look back, from ticks that may be late or old themselves.
     const keptTicks = Math.max(events.historyTicks, capacity) + watchedTicks
     this.onlookers = new EntityViewers(setup, witnessed, this.viewers)
-    this.witnesses = new LifetimeWitnesses(this.onlookers, witnessed, keptTicks)
-    const audienceFinder = new AudienceFinder(setup, witnessed, this.onlookers, this.witnesses)
+    this.hiddenTeleports = new HiddenTeleports(setup, witnessed, this.onlookers, this.viewers)
+    const witnesses = new LifetimeWitnesses(this.onlookers, witnessed, keptTicks)
+    const audienceFinder = new AudienceFinder(setup, witnessed, this.onlookers, witnesses)
     this.audiences = new EventAudiences(setup.game, audienceFinder, events, this.onlookers.words, keptTicks)
     this.events = new EventFilter(setup.game, events, this.audiences)
     const past = this.viewsIn(history)
@@ -127,16 +129,19 @@ export class Interest implements SeatViews {
     return new ClientSnapshotRewind(this.setup, history, this.deadReckoning, this.extrapolator)
   }
 
-  /** Call this once per snapshot, before the next tick runs and before messages to clients are made. */
-  begin(tick: number, current: Int32Array): void {
-    this.finder.begin()
-    this.start(tick, current)
-  }
-
-  /** Like `begin`, for the tick before the newest, which has `ended` some of its entities. */
-  beginEarlier(tick: number, snapshot: Int32Array, ended: EntityRows): void {
-    this.finder.beginEarlier(snapshot, ended, this.witnesses)
-    this.start(tick, snapshot)
+  /**
+   * Call this once per snapshot, before the next tick runs and before messages to clients are made. Set `isEarlier` to
+   * return to the tick before the newest. That serves only clients for which `sees` was true in that tick.
+   */
+  begin(tick: number, current: Int32Array, isEarlier = false): void {
+    if (isEarlier) this.finder.beginEarlier(current)
+    else this.finder.begin()
+    this.now = tick
+    this.current = current
+    this.deadReckoning.begin(tick, current)
+    this.filteredWorld.begin(tick, current)
+    this.bodies.begin()
+    this.rewindCache.trim(tick - this.history.capacity)
   }
 
   /** True if the client in this seat may see an entity of the snapshot that has begun. */
@@ -152,15 +157,6 @@ export class Interest implements SeatViews {
     this.spectators ??= new ClientInterest(this.setup, 0, undefined)
     this.finder.find(this.spectators, undefined)
     return this.finder
-  }
-
-  private start(tick: number, current: Int32Array): void {
-    this.now = tick
-    this.current = current
-    this.deadReckoning.begin(tick, current)
-    this.filteredWorld.begin(tick, current)
-    this.bodies.begin()
-    this.rewindCache.trim(tick - this.history.capacity)
   }
 
   /**
@@ -211,7 +207,7 @@ export class Interest implements SeatViews {
     const start = sent.push(now, count)
     const { rows } = sent
     for (let i = 0; i < count; i++) rows[start + i] = place[i] ?? 0
-    if (prioritizer.shifts.hasAny || sent.shifts !== undefined) sent.noteShifts(prioritizer.shifts.ofVisible)
+    sent.noteShifts(prioritizer.shifts)
     for (let i = 0; i < count && prioritizer.isPartial; i++) {
       if (prioritizer.told[i] === 1) continue
       const k = prioritizer.base[i] ?? -1

@@ -78,13 +78,6 @@ export class LifetimeWitnesses implements SpawnListener, WitnessLookup {
     return at >= 0 && hasBit(log.ints, 32 * (at + 1) + seat)
   }
 
-  /** For an entity that was spawned within a snapshot interval before its `lastTick`: true if the seat saw it begin or end. */
-  sawShortLife(seat: number, id: number, lastTick: number): boolean {
-    const afterTick = Math.max(lastTick - this.#world.game.ticksPerSnapshot, (this.#firstTick ?? lastTick) - 1)
-    for (let tick = lastTick; tick > afterTick; tick--) if (this.saw(seat, id, true, tick)) return true
-    return this.saw(seat, id, false, lastTick + 1)
-  }
-
   /** Removes those from the set who did not see the entity's despawn. Returns false if no recent tick has despawned it. */
   keepWitnessesOfDespawn(seats: Int32Array, id: number): boolean {
     const log = this.#despawns

@@ -95,8 +95,7 @@ export class SnapshotBodyCache {
       ints[at++] = (sent.rows[n] ?? 0) | (lag << 16)
       ints[at++] = (lag === 0 ? 0 : (sent.origins[n] ?? 0)) | ((sent.shifts?.[n] ?? 0) << 16)
     }
-    for (let i = 0; i < count; i++)
-      ints[at++] = (place[i] ?? 0) | ((told[i] ?? 0) << 16) | ((shifts.ofVisible[i] ?? 0) << 17)
+    for (let i = 0; i < count; i++) ints[at++] = (place[i] ?? 0) | ((told[i] ?? 0) << 16) | ((shifts[i] ?? 0) << 17)
     for (let tick = baselineTick + 1; events > 0 && tick <= now; tick++) {
       for (let n = 0; n < filter.count(tick); n++) {
         const start = filter.at(tick, n)

@@ -11,7 +11,7 @@ import type { ClientInterest } from './client-interest.ts'
 import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
 import { CLEAN, type DeadReckoningCache, DIFFERS, MOVED, stateFor } from './dead-reckoning-cache.ts'
 import { EntityPriorityQueue } from './entity-priority-queue.ts'
-import { shiftedFlags, TeleportShifts } from './teleport-shifts.ts'
+import { shiftedFlags } from './teleport-recount.ts'
 import type { VisibleSetFinder } from './visible-set-finder.ts'
 import { WAITING } from './visible-set-history.ts'
 
@@ -39,7 +39,8 @@ export class UpdatePrioritizer {
   readonly baseNow: Int32Array
   /** For each entity in the baseline: the shift of its teleport count. */
   readonly baseShift: Uint8Array
-  readonly shifts: TeleportShifts
+  /** The same for each visible entity, now. */
+  readonly shifts: Uint8Array
   /** How many entities the client may see now. */
   count = 0
   /** For each visible entity: its index in the server's current snapshot. */
@@ -104,7 +105,7 @@ export class UpdatePrioritizer {
     this.baseOrigin = new Int32Array(total)
     this.baseNow = new Int32Array(total)
     this.baseShift = new Uint8Array(total)
-    this.shifts = new TeleportShifts(setup)
+    this.shifts = new Uint8Array(total)
     this.place = finder.place
     this.base = new Int32Array(total)
     this.told = new Uint8Array(total)
@@ -124,7 +125,7 @@ export class UpdatePrioritizer {
     const newest = sent.newest < 0 ? undefined : this.deadReckoningCache.mapFrom(sent.newest)
     this.takeBaseline(viewer, baselineTick)
     this.merge()
-    this.shifts.find(viewer, this.finder, newest, current)
+    this.recountTeleports(viewer, current)
     this.noteWaiting(viewer, newest, now)
     const memory = baselineTick < 0 ? undefined : this.history.find(baselineTick)
     const all = memory === undefined || exact || this.deadReckoningCache.turnedPlainAfter(baselineTick)
@@ -190,6 +191,22 @@ export class UpdatePrioritizer {
     this.count = count
   }
 
+  private recountTeleports({ seat, teleports }: ClientInterest, current: Int32Array): void {
+    const { place, count, shifts } = this
+    const { tables } = this.setup
+    for (let index = 0, i = 0; index < tables.length; index++) {
+      const { first, max, plan, always } = tables[index] as InterestTable
+      for (; i < count && (place[i] as number) < first + max; i++) {
+        const row = (place[i] as number) - first
+        // A client names its own entities by their true count, in the origins of its shots.
+        const keepsTrueCount = always || current[plan.owners + row] === seat
+        const id = current[plan.ids + row] as number
+        shifts[i] = teleports.add(index, id, current[plan.flags + row] as number, keepsTrueCount)
+      }
+    }
+    teleports.endSnapshot()
+  }
+
   private noteWaiting({ sent }: ClientInterest, map: Int32Array | undefined, now: number): void {
     if (this.isAnyWaiting) this.waited.fill(0)
     this.isAnyWaiting = false
@@ -238,8 +255,8 @@ export class UpdatePrioritizer {
       expectedLag = lag
       const origin = baseOrigin[k] ?? 0
       let state = expected?.state[origin] ?? DIFFERS
-      // The entity has been out of sight since the baseline. A teleport in that time must not decide whether it may wait.
-      if (this.baseShift[k] !== this.shifts.ofVisible[i])
+      // A hidden teleport since the entity's last update must not decide whether it may wait.
+      if (this.baseShift[k] !== this.shifts[i] || lag > 0)
         state = stateFor(state, expected?.bits[origin] ?? 0, this.looksChanged(table, i, k, memory))
       const isUneven = memory[owners + (basePlace[k] ?? 0)] !== owner || (owner !== 0 && !this.knows(viewer, owner))
       if (isUneven) this.exact = true
@@ -261,7 +278,7 @@ export class UpdatePrioritizer {
     const row = (this.place[i] ?? 0) - first
     const baseRow = (this.basePlace[k] ?? 0) - first
     if (this.current[plan.owners + row] !== memory[plan.owners + baseRow]) return true
-    const flags = shiftedFlags(this.current[plan.flags + row] ?? 0, this.shifts.ofVisible[i] ?? 0)
+    const flags = shiftedFlags(this.current[plan.flags + row] ?? 0, this.shifts[i] ?? 0)
     return flags !== shiftedFlags(memory[plan.flags + baseRow] ?? 0, this.baseShift[k] ?? 0)
   }
 

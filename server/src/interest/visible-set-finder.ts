@@ -4,23 +4,15 @@
  * that it does not flicker at the edge. If the game has set no `grid`, distance does not matter.
  */
 
-import { HEADER_COUNTS, type Hierarchy, makePastWorld, type Teams, type World } from '@tickmesh/shared/internal'
+import { assert, HEADER_COUNTS, type Hierarchy, makePastWorld, type Teams, type World } from '@tickmesh/shared/internal'
 import { addBit, hasBit, listBits, removeBit } from './bit-set.ts'
 import type { ClientInterest } from './client-interest.ts'
-import type { CompiledInterest, InterestTable } from './compiled-interest.ts'
+import type { CompiledInterest } from './compiled-interest.ts'
 import { EntitiesByKey } from './entities-by-key.ts'
 import { addHierarchies, removeOrphans } from './hierarchy-visibility.ts'
-import type { LifetimeWitnesses } from './lifetime-witnesses.ts'
 import { SpatialGrid } from './spatial-grid.ts'
 import { Viewpoints } from './viewpoints.ts'
 import { VisibleChunkFinder } from './visible-chunk-finder.ts'
-
-/** Some entities of a snapshot, by the index of their type and their row. */
-export interface EntityRows {
-  readonly count: number
-  readonly types: Uint16Array
-  readonly rows: Uint16Array
-}
 
 /** Spectators have seat 0, which is also the owner of the room's entities. But those are not theirs. */
 const NO_OWNER = -1
@@ -52,7 +44,7 @@ export class VisibleSetFinder {
   /** The world that is searched: the live world, or `earlier`. */
   private world: World
   /** Made for the first `beginEarlier`. */
-  private earlier: { readonly world: World; ended: EntityRows; readonly witnesses: LifetimeWitnesses } | undefined
+  private earlier: World | undefined
   private readonly room: () => object
   /** Around which points the current client sees. */
   readonly centres: Viewpoints
@@ -94,19 +86,38 @@ export class VisibleSetFinder {
     if (rule.grid !== undefined) this.grid.build(world)
   }
 
-  /** Like `begin`, for the snapshot before the live world, which is sent for the sake of the `ended` entities. */
-  beginEarlier(snapshot: Int32Array, ended: EntityRows, witnesses: LifetimeWitnesses): void {
+  /** Like `begin`, for the snapshot before the live world. */
+  beginEarlier(snapshot: Int32Array): void {
     const { live } = this
-    this.earlier ??= { world: makePastWorld(live.game, false, false, live.blocks), ended, witnesses }
-    this.earlier.ended = ended
-    const { world } = this.earlier
-    world.load(snapshot)
-    world.level = live.level
-    this.begin(world)
+    this.earlier ??= makePastWorld(live.game, false, false, live.blocks)
+    this.earlier.load(snapshot)
+    this.earlier.level = live.level
+    this.begin(this.earlier)
   }
 
-  /** True if the client sees this entity. `map` is as for `find`. */
+  private keepSeen(viewer: ClientInterest): void {
+    viewer.keptSeen ??= new Int32Array(this.seen.length)
+    viewer.keptSeen.set(this.seen)
+    viewer.keptTick = this.world.tick
+  }
+
+  private get usesKept(): boolean {
+    return this.setup.asksRules && this.world === this.earlier
+  }
+
+  private keptOf({ keptSeen, keptTick }: ClientInterest): Int32Array | undefined {
+    return keptTick === this.world.tick ? keptSeen : undefined
+  }
+
+  /**
+   * True if the client sees this entity. `map` is as for `find`. In the live world, it then keeps all that the client
+   * sees, because the rules cannot be asked again after `beginEarlier`.
+   */
   sees(viewer: ClientInterest, map: Int32Array | undefined, at: number): boolean {
+    if (this.usesKept) {
+      const kept = this.keptOf(viewer)
+      return kept !== undefined && hasBit(kept, at)
+    }
     const { rule, tables, typeOf, leaveRadius } = this.setup
     const table = tables[typeOf[at] ?? 0]
     // Most clients are far away, which is much quicker to find out.
@@ -116,7 +127,9 @@ export class VisibleSetFinder {
       if ((this.centres.squared[0] ?? 0) > leaveRadius * leaveRadius) return false
     }
     if (this.seenFor !== viewer) this.find(viewer, map)
-    return hasBit(this.seen, at)
+    if (!hasBit(this.seen, at)) return false
+    if (this.setup.asksRules) this.keepSeen(viewer)
+    return true
   }
 
   /**
@@ -124,10 +137,24 @@ export class VisibleSetFinder {
    * newest snapshot to the current one.
    */
   find(viewer: ClientInterest, map: Int32Array | undefined): void {
+    this.seenFor = viewer
+    if (this.usesKept) this.takeKept(viewer)
+    else this.search(viewer, map)
+    this.count = listBits(this.seen, this.place)
+  }
+
+  private takeKept(viewer: ClientInterest): void {
+    const kept = this.keptOf(viewer)
+    assert(kept !== undefined, 'a client gets an earlier snapshot only if it saw an entity of it')
+    this.seen.set(kept)
+    // The priorities of updates depend on distances.
+    if (this.setup.rule.grid !== undefined) this.findCentres(viewer)
+  }
+
+  private search(viewer: ClientInterest, map: Int32Array | undefined): void {
     const { seen, owned } = this
     const { grid, visible } = this.setup.rule
     const owner = ownerOf(viewer)
-    this.seenFor = viewer
     seen.set(this.anywhere)
     if (grid !== undefined) {
       this.findCentres(viewer)
@@ -144,12 +171,11 @@ export class VisibleSetFinder {
       if (teams !== undefined) this.addTeam(viewer.seat, teams)
       addHierarchies(this.links, owner, seen)
     }
-    if (visible !== undefined) this.ask(viewer, this.allowedEarlier(viewer, map))
+    if (visible !== undefined) this.ask(viewer)
     if (teams !== undefined) this.addTeam(viewer.seat, teams)
     if (this.links !== undefined) removeOrphans(this.links, this.setup, this.world.ints, owner, seen)
     const end = owner === NO_OWNER ? 0 : (owned.starts[viewer.seat + 1] ?? 0)
     for (let n = owned.starts[viewer.seat] ?? 0; n < end; n++) addBit(seen, owned.items[n] ?? 0)
-    this.count = listBits(seen, this.place)
   }
 
   /** Adds the entities of the player's teammates that have `teamOnly` fields. */
@@ -247,25 +273,8 @@ export class VisibleSetFinder {
     }
   }
 
-  /**
-   * `visible` answers for the live world. What this rule has just begun to show may have had secrets one tick earlier.
-   * So to the entities that the client has, that snapshot adds only the ended ones whose spawn or despawn it has seen.
-   * Returns undefined for the live world.
-   */
-  private allowedEarlier(viewer: ClientInterest, map: Int32Array | undefined): Int32Array | undefined {
-    if (this.world !== this.earlier?.world) return undefined
-    const { world, ended, witnesses } = this.earlier
-    const allowed = this.findHad(viewer, map)
-    for (let n = 0; n < ended.count; n++) {
-      const { first, plan } = this.setup.tables[ended.types[n] ?? 0] as InterestTable
-      const row = ended.rows[n] ?? 0
-      if (witnesses.sawShortLife(viewer.seat, world.ints[plan.ids + row] ?? 0, world.tick)) addBit(allowed, first + row)
-    }
-    return allowed
-  }
-
-  /** Removes the entities that the game's `visible` rule hides from this client, and those that are not `allowed`. */
-  private ask(viewer: ClientInterest, allowed: Int32Array | undefined): void {
+  /** Removes the entities that the game's `visible` rule hides from this client. */
+  private ask(viewer: ClientInterest): void {
     const { forRules } = viewer
     const owner = ownerOf(viewer)
     const { seen, world, setup } = this
@@ -278,8 +287,7 @@ export class VisibleSetFinder {
       for (let row = 0; row < count; row++) {
         const at = table.first + row
         if (!hasBit(seen, at) || world.ints[table.plan.owners + row] === owner) continue
-        const isAllowed = allowed === undefined || hasBit(allowed, at)
-        if (!isAllowed || rule.visible?.(room, forRules, this.viewAt(index, row)) !== true) removeBit(seen, at)
+        if (rule.visible?.(room, forRules, this.viewAt(index, row)) !== true) removeBit(seen, at)
       }
     }
   }

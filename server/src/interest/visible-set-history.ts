@@ -38,7 +38,7 @@ export class VisibleSetHistory {
    * was never sent: how many ticks it has waited.
    */
   origins: Uint16Array
-  /** For each entity that the client may see: its shift, as in teleport-shifts.ts. Undefined while all have been 0. */
+  /** For each entity that the client may see: its shift, as in teleport-recount.ts. Undefined while all have been 0. */
   shifts: Uint8Array | undefined = undefined
   newest = -1
   private stride = FIRST_STRIDE
@@ -124,8 +124,11 @@ export class VisibleSetHistory {
   noteShifts(shifts: Uint8Array): void {
     const record = (this.pushed - 1) & this.mask
     const start = this.start(record)
-    this.shifts ??= new Uint8Array(this.rows.length)
-    for (let at = start, end = this.end(record); at < end; at++) this.shifts[at] = shifts[at - start] ?? 0
+    for (let at = start, end = this.end(record); at < end; at++) {
+      const shift = shifts[at - start] ?? 0
+      if (shift !== 0) this.shifts ??= new Uint8Array(this.rows.length)
+      if (this.shifts !== undefined) this.shifts[at] = shift
+    }
   }
 
   /** Adds a snapshot that updates `max` entities. Returns the index in `rows` for the first one. */

@@ -15,7 +15,6 @@ import {
 import type { InterestTable } from '../../interest/compiled-interest.ts'
 import { SPECTATORS } from '../../interest/entity-viewers.ts'
 import type { Interest } from '../../interest/interest.ts'
-import { TeleportRecount } from '../../interest/teleport-recount.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { Replication } from '../../room/snapshots/replication.ts'
 import type { ShownPast } from './delay-buffer.ts'
@@ -38,7 +37,6 @@ export class SpectatorView implements ShownPast {
   /** Spawns and despawns are found by comparing it with `#newest`. */
   #previous: Snapshot
   readonly #rows: Int32Array
-  readonly #teleports: TeleportRecount
   /** For each seat: 1 if it owns an entity of the newest snapshot. */
   readonly #isShown: Uint8Array
 
@@ -52,7 +50,6 @@ export class SpectatorView implements ShownPast {
     this.#newest = { tick: NEVER, world: new Int32Array(game.worldInts) }
     this.#previous = { tick: NEVER, world: new Int32Array(game.worldInts) }
     this.#rows = new Int32Array(total)
-    this.#teleports = new TeleportRecount(game)
     this.#isShown = new Uint8Array(game.seatRows)
     interest.onlookers.hasSpectators = true
     if (rule.grid !== undefined && rule.grid.limitsSpectators === undefined && rule.center === undefined)
@@ -70,7 +67,7 @@ export class SpectatorView implements ShownPast {
     next.tick = tick
     this.#replication.prepare(tick)
     this.#copyVisible(truth, next.world)
-    this.#teleports.apply(next.world)
+    this.#interest.hiddenTeleports.ofSpectators.apply(this.#game, next.world)
     this.#copyHeader(truth, next.world)
   }
 

@@ -71,7 +71,7 @@ export class KillCamStream implements BodyInput {
     this.watcher = watcher
     this.events = screens
     this.blocks = screens.blocks
-    if (screens.hasInterest) this.#teleports = new TeleportRecount(game)
+    if (screens.hasInterest) this.#teleports = new TeleportRecount()
     this.plainTypes = new Uint8Array(game.entities.length).fill(1)
     this.current = new Int32Array(game.worldInts)
     this.#worlds = [this.current, new Int32Array(game.worldInts), new Int32Array(game.worldInts)]
@@ -114,8 +114,8 @@ export class KillCamStream implements BodyInput {
     const head = this.#head
     this.current = this.#worlds[this.#frames++ % this.#worlds.length] as Int32Array
     saveWorld(screens.world, this.current)
-    if (this.baseline === undefined) this.#teleports?.forget()
-    this.#teleports?.apply(this.current)
+    if (this.baseline === undefined) this.#teleports?.endSnapshot()
+    this.#teleports?.apply(this.#game, this.current)
     if (this.earlier !== undefined) this.earlier[HEADER_TICK] = EARLIER_TICK
     let bodyEnd = encoder.writeBody(this, memory.bytes, BODY_AT)
     for (; bodyEnd < 0; bodyEnd = encoder.writeBody(this, memory.bytes, BODY_AT)) memory.grow()

@@ -3,6 +3,7 @@
  * predicted where it drew them, and all others as its view stamp says, from the snapshots that it was sent.
  */
 import {
+  COLUMN_FLAGS,
   type CollectionBlockStore,
   type CompiledEntity,
   type CompiledGame,
@@ -10,6 +11,7 @@ import {
   copyRow,
   copyWorld,
   EVENT_INDEX,
+  EVENT_KEY,
   EventLog,
   type EventSource,
   emitterOffset,
@@ -27,6 +29,7 @@ import {
   MAX_EVENTS_PER_TICK,
   MAX_ORIGIN_INTS,
   MAX_WINDOW_TICKS,
+  makeKey,
   makePastWorld,
   originKey,
   PREDICTED,
@@ -36,6 +39,7 @@ import {
   rowById,
   SEAT_PRESENT,
   type Simulation,
+  SNAPSHOT_TICK,
   type SnapshotLayout,
   SnapshotRing,
   STAMP_WIDTH,
@@ -53,6 +57,7 @@ import {
 import type { ClientInterest } from '../../interest/client-interest.ts'
 import type { ClientSnapshotRewind } from '../../interest/client-snapshot-rewind.ts'
 import type { Interest } from '../../interest/interest.ts'
+import { shiftedFlags } from '../../interest/teleport-recount.ts'
 import type { Match } from '../../room/match/match.ts'
 import { DelayBuffer } from '../spectators/delay-buffer.ts'
 import { type EventFrame, KillCamEvents } from './kill-cam-events.ts'
@@ -124,6 +129,8 @@ export class PlayerViewHistory implements EventSource {
   #isLagKnown = false
   /** With interest, the last snapshot that the player was sent up to the composed tick. */
   #newestSent: Int32Array | undefined
+  /** The room's own snapshot of that tick. */
+  #newestTruth: Int32Array | undefined
   #tick = 0
   readonly #eventFrame: EventFrame = {
     shownTickOf: (emitter, isOwn) => this.#shownTickOf(emitter, isOwn),
@@ -284,6 +291,7 @@ export class PlayerViewHistory implements EventSource {
     if (truth === undefined) return undefined
     if (this.#views === undefined) copyWorld(this.#game, truth, snapshot)
     else if (viewer === undefined || !this.#views.fill(viewer.sent, tick, snapshot)) return undefined
+    else this.#views.shiftTeleports(viewer.sent, tick, snapshot)
     // The codec sends by owners and teams as they are now. Values from before a change must not slip through.
     for (let index = 0; index < this.#layout.types.length; index++)
       hideSecrets(this.#game, this.#layout.types[index] as TypePlan, snapshot, seat)
@@ -317,6 +325,7 @@ export class PlayerViewHistory implements EventSource {
       if (timeline === RELEASED) {
         const moment = releasedTick(this.#heldUntil(entity), this.#times)
         if (sampleRow(type, entity.id, this.#past, moment, ints, to)) {
+          this.#shiftTeleports(type, entity.id, to)
           screen.slides?.note(index, to)
           to++
         }
@@ -326,6 +335,7 @@ export class PlayerViewHistory implements EventSource {
         const id = present[ids + now] ?? 0
         this.#placeAsDrawn(type, id, tick, to)
         if (present[owners + now] === screen.seat && id < FIRST_KEYED_ID) this.#placeAsShot(type, id, tick, to, screen)
+        this.#shiftTeleports(type, id, to)
         screen.slides?.note(index, to)
         to++
       } else if (order <= 0 && timeline === INTERPOLATED && (order === 0 || surplus-- <= 0)) {
@@ -351,15 +361,30 @@ export class PlayerViewHistory implements EventSource {
     if (this.#interest === undefined) return true
     if (this.#newestSent === undefined || entity.owner !== 0) return false
     const { type } = this.#seen.byName[entity.type] as Table
-    const row = rowById(type, this.#newestSent, entity.id)
-    return row >= 0 && teleportsOf(type, this.#newestSent, row) === teleportsOf(type, entity.ints, entity.row)
+    const truth = this.#newestTruth as Int32Array
+    if (rowById(type, this.#newestSent, entity.id) < 0) return false
+    return teleportsOf(type, truth, rowById(type, truth, entity.id)) === teleportsOf(type, entity.ints, entity.row)
+  }
+
+  /** The row `to` has come from the room's own snapshots. Gives it the player's count of teleports, as the others have. */
+  #shiftTeleports(type: CompiledEntity, id: number, to: number): void {
+    const sent = this.#newestSent
+    const row = sent === undefined ? -1 : rowById(type, sent, id)
+    if (sent === undefined || row < 0) return
+    const truth = this.#newestTruth as Int32Array
+    const shift = teleportsOf(type, truth, rowById(type, truth, id)) - teleportsOf(type, sent, row)
+    const at = type.base + COLUMN_FLAGS * type.rows + to
+    this.world.ints[at] = shiftedFlags(this.world.ints[at] as number, shift)
   }
 
   #findNewestSent(tick: number): Int32Array | undefined {
     const { predict, ticksPerSnapshot } = this.#game
     if (this.#interest === undefined || predict === 'own') return undefined
     let sent: Int32Array | undefined
-    for (let at = tick; sent === undefined && at >= tick - ticksPerSnapshot; at--) sent = this.#snapshotOf(at)
+    for (let at = tick; sent === undefined && at >= tick - ticksPerSnapshot; at--) {
+      sent = this.#snapshotOf(at)
+      this.#newestTruth = this.#past.find(at)
+    }
     return sent
   }
 
@@ -451,6 +476,8 @@ export class PlayerViewHistory implements EventSource {
     // The server has timed the event, so the watcher needs no emitter.
     const at = to.at(0, count)
     to.ints[at + emitterOffset(this.#game.events[to.ints[at + EVENT_INDEX] ?? 0] as CompiledGame['events'][number])] = 0
+    // A true key counts its seat's presses. The watcher needs to know only which events are the watched player's.
+    to.ints[at + EVENT_KEY] = isOwn ? makeKey(seat, false, SNAPSHOT_TICK, 0) : 0
     this.acts ||= isOwn
     return true
   }

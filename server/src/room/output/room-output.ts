@@ -216,8 +216,8 @@ export class RoomOutput {
     commit.completeTick()
     // If this shard has lost its lease during this tick, it sends nothing now.
     const maySend = this.mayAct()
+    this.endReplicationTick(tick, maySend)
     if (maySend) {
-      this.sendShortLived(tick - 1)
       notifier.changes.tellAll()
       this.sendMessageAcks(tick % this.messageAckTicks === 0)
       // Without a log, messages do not wait, so a traveller's seat must be asked for now.
@@ -260,12 +260,12 @@ export class RoomOutput {
     this.parts.features.emit('published', loggedTick)
   }
 
-  /** Sends an extra snapshot for entities that live only between two usual ones. An overloaded room sends none. */
-  private sendShortLived(tick: number): void {
-    const { replication, players, time, match } = this.parts
-    if (time.pace.governor.level > 0) return
-    replication.uncommittedTicks = Math.max(0, tick - this.parts.commit.loggedTick)
-    replication.sendShortLived(players, tick, match.sim.world.ints, time.nowMs(), time.dueMs(tick))
+  private endReplicationTick(tick: number, maySend: boolean): void {
+    const { replication, players, time, commit, match } = this.parts
+    // An overloaded room sends no extra snapshot for entities that live only between two usual ones.
+    const sendsExtra = maySend && time.pace.governor.level === 0
+    if (sendsExtra) replication.uncommittedTicks = Math.max(0, tick - 1 - commit.loggedTick)
+    replication.endTick(players, tick, match.sim.world.ints, sendsExtra, time.nowMs(), time.dueMs(tick - 1))
   }
 
   private sendSnapshots(tick: number, behind: number): void {

@@ -80,7 +80,7 @@ export class Replication {
   private changingSnapshots: number | undefined
   private readonly onMotionMismatch: MotionMismatchListener
   private readonly body: EncoderInput
-  /** Empty, except during `sendShortLived`. */
+  /** Empty, except during `sendShortLived` and `foreseeShortLived`. */
   private readonly shortLived: ShortLivedEntities
   private readonly head = createFrameHead()
   /** Marks each packet, so that clients ignore those of earlier owners. Negative: there is no cluster. */
@@ -164,10 +164,27 @@ export class Replication {
   }
 
   /**
-   * Call this at the end of the tick after `tick`, with the `world` after it, and before its `prepare`. If it has ended an entity that a client has never
-   * got, sends this client the snapshot of `tick`, too. That comes in time, because screens show others in the past.
+   * Call this at the end of each tick, with the `world` after it, and before its `prepare`. If `sendsExtra`, clients may get the previous tick's snapshot,
+   * which was due at `dueMs`.
    */
-  sendShortLived(
+  endTick(
+    players: readonly ServerPlayer[],
+    tick: number,
+    world: Int32Array,
+    sendsExtra: boolean,
+    nowMs: number,
+    dueMs: number,
+  ): void {
+    if (sendsExtra) this.sendShortLived(players, tick - 1, world, nowMs, dueMs)
+    this.interest?.hiddenTeleports.endTick(tick)
+    if (sendsExtra) this.foreseeShortLived(players, tick)
+  }
+
+  /**
+   * If the tick after `tick` has ended an entity that a client has never got, sends this client the snapshot of `tick`,
+   * too. That comes in time, because screens show others in the past.
+   */
+  private sendShortLived(
     players: readonly ServerPlayer[],
     tick: number,
     world: Int32Array,
@@ -184,9 +201,32 @@ export class Replication {
     if (earlier === undefined || last === undefined || next === undefined) return
     shortLived.find(earlier, last, next)
     if (shortLived.count === 0) return
-    interest?.beginEarlier(tick, last, shortLived)
+    interest?.begin(tick, last, true)
     this.begunTick = tick
     this.send(players, tick, nowMs, dueMs, 0, every)
+    shortLived.count = 0
+  }
+
+  /**
+   * The rules cannot say later who saw what in this tick. So this asks them now, for each client that will need
+   * `sendShortLived` if the next tick ends an entity.
+   */
+  private foreseeShortLived(players: readonly ServerPlayer[], tick: number): void {
+    const { shortLived, history, interest, batchTicks } = this
+    if (interest?.setup.asksRules !== true) return
+    const every = this.game.ticksPerSnapshot
+    const earlier = history.find(tick - every + 1)
+    const last = history.find(tick)
+    if (every === 1 || earlier === undefined || last === undefined) return
+    shortLived.findYoung(earlier, last)
+    if (shortLived.count === 0) return
+    this.prepare(tick)
+    for (let i = 0; i < players.length; i++) {
+      const player = players[i] as ServerPlayer
+      const hasTurn = tick % batchTicks === 0 && (tick + player.seat * batchTicks) % every === 0
+      // `Interest.sees` keeps what this client sees.
+      if (!hasTurn) this.missesShortLived(player, tick)
+    }
     shortLived.count = 0
   }
 

@@ -63,6 +63,11 @@ export class ShortLivedEntities {
     }
   }
 
+  /** Finds the entities that would be short-lived if the tick after `last` ended them. */
+  findYoung(earlier: Int32Array, last: Int32Array): void {
+    this.find(earlier, last, earlier)
+  }
+
   /** True if `snapshot` has entity number `n` of those that were found. */
   isIn(snapshot: Int32Array, n: number): boolean {
     return has(snapshot, this.entities[this.types[n] ?? 0] as CompiledEntity, this.ids[n] ?? 0)
