@@ -16,10 +16,11 @@ function fly(one, _held, dt) {
   one.y += one.vy * dt
 }
 
-const gameOf = ({ hasEvents }) =>
+const gameOf = ({ hasEvents, predict = 'own' }) =>
   defineGame({
     id: 'ids',
     maxPlayers: 12,
+    predict,
     input: { move: stick(), fire: press(), spray: button() },
     events: { shot: { x: place, y: place } },
     entities: {
@@ -56,6 +57,7 @@ const WORKLOADS = {
   'food is eaten and grows back': { food: 600 },
   'presses shoot, with an event': { fires: true, hasEvents: true },
   'presses shoot, without an event': { fires: true },
+  "presses shoot, with predict: 'all'": { fires: true, predict: 'all' },
   'a held button shoots, with an event': { spray: true, hasEvents: true },
   'a held button shoots, without an event': { spray: true },
 }

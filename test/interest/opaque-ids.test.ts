@@ -1,12 +1,12 @@
 /** In a room with interest management, an id tells nothing of other spawns, and is still unique and predicted. */
-import { bool, defineGame, int, openJournal, press, Replay } from 'tickmesh'
+import { bool, button, defineGame, int, openJournal, press, Replay } from 'tickmesh'
 import { testMatch, testSecret } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 
 const gameOf = (more = {}) =>
   defineGame({
     id: 'traps',
-    input: { lay: press(), shoot: press(), bluff: press(), drop: press(), burst: press() },
+    input: { lay: press(), shoot: press(), bluff: press(), drop: button(), burst: press() },
     entities: {
       hero: {
         fields: { roll: int(0, 999_999) },
@@ -107,12 +107,11 @@ it("a deck's ids are not in the order of its cards, and differ between matches",
   expect(decks[0].filter((id, n) => id === decks[1][n]).length).toBeLessThan(3)
 })
 
-it("what a step drops has neither its player's seat nor its tick in its id", async () => {
+it("what a step drops without a press has neither its player's seat nor its tick in its id", async () => {
   const { match, ann } = await start()
-  for (let n = 0; n < 20; n++) {
-    ann.press('drop')
-    await match.run(50)
-  }
+  ann.hold({ drop: true })
+  await match.run(300)
+  ann.release()
   await match.run(300)
   const ids = match.state('coin').map(({ id }) => id)
   expect(new Set(ids.map((id) => (id >> 19) & 1023))).toEqual(new Set([0]))

@@ -1,7 +1,6 @@
 /** Whatever happens to a match, it draws no number for a second time. A player may have seen any of them. */
 import { Lab } from 'tickmesh/testing/advanced'
 import { describe, expect, it } from 'vitest'
-import { FrozenLink } from '../netcode/frozen-link.ts'
 import { hostsRig } from '../restart/hosts-rig.ts'
 import { ResumeRig, WAYS } from '../resume/resume-rig.ts'
 import { diceGame } from './dice-game.ts'
@@ -130,24 +129,5 @@ describe('within a tick', () => {
     expect(runs).toEqual([runs[0], runs[0]])
     const places = new Set(drawn.map(({ id, tick }) => `${id} ${tick}`))
     expect(new Set(drawn.map(({ number }) => number)).size).toBe(places.size)
-  })
-
-  it('a late tick draws what its guess drew, but a late press does not get the number that was shown', async () => {
-    const { game, drawn } = diceGame()
-    const onJoin = (room, { seat }) => void room.spawn('die', { owner: seat })
-    const lab = new Lab({ game, rules: { onJoin }, seed: 1, development: false })
-    const link = new FrozenLink(false)
-    const client = await lab.join({ path: { rttMs: 20 }, tapClient: link.tap })
-    await lab.run(2_000)
-    link.freeze()
-    client.press('roll')
-    await lab.run(200)
-    link.thaw()
-    await lab.run(500)
-    const again = [...Map.groupBy(drawn, ({ tick }) => tick).values()].filter(({ length }) => length > 1)
-    const outcomes = again.map(
-      ([guess, late]) => `${late.hasPress ? 'press' : 'none'}: ${late.number === guess.number}`,
-    )
-    expect(new Set(outcomes)).toEqual(new Set(['press: false', 'none: true']))
   })
 })

@@ -12,7 +12,7 @@ import type { View } from '../world/entity-view.ts'
 import { EVENT_FIELDS, type EventLog, LISTED_EVENTS, MAX_EVENTS_PER_TICK } from '../world/event-log.ts'
 import { emitterOffset } from '../world/event-values.ts'
 import { moveEntity } from '../world/extrapolation.ts'
-import { opaqueKey } from '../world/opaque-id.ts'
+import { NO_SECRET, opaqueKey, pressedKey } from '../world/opaque-id.ts'
 import { KEY_ORDINALS, makeKey, mixKey } from '../world/spawn-key.ts'
 import type { Table, World } from '../world/world.ts'
 import { LagCompensation } from './lag-compensation/lag-compensation.ts'
@@ -66,7 +66,7 @@ export class SimulationContext {
   /** The snapshots that each player's client received, for `seenBy`. Undefined if all players receive the same ones. */
   views: SeatViews | undefined
   /** On a server: the keys that new entities must not get, because something refers to an earlier entity by them. */
-  referred: { has(key: number): boolean } | undefined
+  referred: { has(key: number): boolean; taken(key: number): void } | undefined
   /** @internal */
   gate: StepGate | undefined
   /** @internal */
@@ -327,18 +327,26 @@ export class SimulationContext {
     const { opaqueIds, mixesKeys } = this.#live
     const counted = this.#nextKey(this.spawned, 0)
     if (opaqueIds === undefined) return counted && this.#ifFree(mixesKeys ? mixKey(counted) : counted)
+    const inputs = this.#inputs
     // No journal has the secret.
-    this.#inputs.isRepeatable = false
-    const secret = opaqueIds.secretOf(this.seat)
+    inputs.isRepeatable = false
+    const seat = this.seat || this.#readSeat
+    // Only its own client predicts a press, also if all clients predict the step.
+    const byPress = inputs.hasPress(seat) && (this.#live.pressesRead & (1 << seat)) !== 0
+    const secret = byPress || !predictsAll(this.game) ? opaqueIds.secretOf(seat) : NO_SECRET
     // A late press keeps the tick in which its client predicted it.
-    const tick = this.#tick - (this.#inputs.hasPress(this.seat) ? (this.#inputs.lateTicks[this.seat] ?? 0) : 0)
+    const tick = this.#tick - (byPress ? (inputs.lateTicks[seat] ?? 0) : 0)
     // Other types and other entities' steps begin at other slots, so that a hidden spawn seldom takes this one's.
     const first = 5 * typeIndex + (this.entityId % 13)
     let key = 0
     for (let n = 0; n < KEY_ORDINALS && key === 0 && counted !== 0; n++) {
-      const candidate = opaqueKey(secret, owner & 1023, tick, (first + n) % KEY_ORDINALS)
+      const slot = (first + n) % KEY_ORDINALS
+      const candidate = byPress
+        ? pressedKey(secret, this.game.seatRows, tick, slot)
+        : opaqueKey(secret, owner & 1023, tick, slot)
       key = this.#ifFree(mixesKeys ? mixKey(candidate) : candidate)
     }
+    if (key !== 0) this.referred?.taken(key)
     return key
   }
 
@@ -392,7 +400,7 @@ export class SimulationContext {
     return (this.#secretBits() >>> 0) / 2 ** 32
   }
 
-  /** As in `random`, a late press does not get the numbers of the guessed tick, which its player may have seen. */
+  /** A draw is an effect: a player who may have seen the number must not be able to take its tick back with a late input. */
   #secretBits(): number {
     const { secrets } = this.#options
     if (secrets === undefined)
@@ -404,6 +412,7 @@ export class SimulationContext {
           'Call it in a command, or only if ctx.predicting is false.',
         ],
       )
+    this.#live.onEffect?.()
     this.unsteady = DRAWS
     const index = this.#inputs.hasPress(this.seat) ? ~this.secretDraws++ : this.secretDraws++
     return secrets.draw(this.#eventTick, this.#tick, this.entityId, index)

@@ -4,8 +4,11 @@
  */
 import { KEY_ORDINALS, makeKey } from './spawn-key.ts'
 
-/** 128 bits in four words. It is empty if every client predicts the seat's spawns, and so must be able to compute their ids. */
+/** 128 bits in four words. */
 export type IdSecret = ArrayLike<number>
+
+/** For a spawn that every client predicts, and whose id all must therefore be able to compute. */
+export const NO_SECRET: IdSecret = []
 
 export interface OpaqueIds {
   /** A client has only the secret of its own seat. */
@@ -27,6 +30,7 @@ function keyedHash(secret: IdSecret, first: number, second: number): number {
   return a
 }
 
+const ROUNDS = 8
 const HALF_BITS = 9
 const HALF_MASK = 2 ** HALF_BITS - 1
 
@@ -38,10 +42,19 @@ export function opaqueKey(secret: IdSecret, owner: number, tick: number, slot: n
   if (secret.length === 0) return makeKey(owner, false, tick, slot)
   let high = (tick >> 5) & HALF_MASK
   let low = (tick * KEY_ORDINALS + slot) & HALF_MASK
-  for (let round = 0; round < 8; round += 2) {
+  for (let round = 0; round < ROUNDS; round += 2) {
     high ^= keyedHash(secret, round, low) & HALF_MASK
     low ^= keyedHash(secret, round + 1, high) & HALF_MASK
   }
   // It is marked as the key of a press, so that snapshots do not encode it relative to the tick.
   return makeKey(owner, true, 0, 0) + (high << HALF_BITS) + low
+}
+
+/**
+ * The key of what a press spawns. Its seat is random, so it does not tell who owned the entity first. A snapshot must then
+ * send the owner, too. For what a held button spawns, that would exceed the 3 % that opaque ids may cost.
+ */
+export function pressedKey(secret: IdSecret, seatRows: number, tick: number, slot: number): number {
+  const seat = (keyedHash(secret, ROUNDS, tick * KEY_ORDINALS + slot) >>> 2) % seatRows
+  return opaqueKey(secret, seat, tick, slot)
 }

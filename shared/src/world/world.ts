@@ -133,7 +133,7 @@ export class World implements TableHost {
   pressesRead = 0
   /** @internal */
   observer: WorldObserver | undefined
-  /** @internal Called before an event, a command, a step's spawn or despawn, and a write to an owner, a grid or a `WATCHED` entity. */
+  /** @internal Called before an event, a command, a secret draw, a step's spawn or despawn, and a write to an owner, a grid or a `WATCHED` entity. */
   onEffect: ((written?: RowView) => void) | undefined
   /** @internal Called before the rules write a field, and before a step writes one of a despawned or `OBSERVED` entity. It may throw. */
   onFieldWrite: ((view: RowView, place: string) => void) | undefined

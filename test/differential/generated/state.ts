@@ -67,7 +67,8 @@ export function dice({ has }: Setting): Trait {
         const early = has('roll-before-press') ? rolled(ctx.random()) : 0
         hero.earlyRoll = input.roll ? early : 0
         hero.pressRoll = input.roll ? rolled(ctx.random()) : 0
-        if (!ctx.predicting) hero.secretRoll = rolled(ctx.secretRandom())
+        // The last release also drew in a guessed tick, which let a client roll again. A press's tick is never guessed.
+        if (!ctx.predicting && input.roll) hero.secretRoll = rolled(ctx.secretRandom())
       },
     },
     rules: { onJoin: (room) => room.setAttributes({ luck: room.random() }) },

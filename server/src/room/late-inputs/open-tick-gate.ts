@@ -7,7 +7,7 @@
  * - What a step has spawned, such as a bullet, does not wait, unless its type reads the input.
  *
  * An *effect* is all that a step does beyond its seat's waiting entities: an event, a command, a spawn, a despawn, a
- * change of owner, or a write to a grid or to another entity.
+ * change of owner, or a write to a grid or to another entity. Drawing a secret random number is one, too.
  */
 import {
   type CompiledEntity,

@@ -10,14 +10,12 @@ import {
   type IdSecret,
   type OpaqueIds,
   phase,
-  predictsAll,
 } from '@tickmesh/shared/internal'
 import type { Match } from '../match/match.ts'
 import type { KeyedHash } from '../match/room-key.ts'
 import type { ServerPlayer } from '../players/player.ts'
 import { IdBlock } from './id-block.ts'
 
-const NO_SECRET: IdSecret = []
 /** A snapshot spends the logarithm of this on each entity that comes into view. In a smaller block, ids collide more often. */
 const MIN_BLOCK_SIZE = 2_048
 
@@ -27,12 +25,15 @@ export class OpaqueIdSource implements OpaqueIds {
   readonly #seatHash: KeyedHash
   readonly #idHash: KeyedHash
   readonly #blockHash: KeyedHash
-  readonly #bySeat: ({ readonly player: ServerPlayer | undefined; readonly secret: IdSecret } | undefined)[] = []
+  /** By seat. */
+  readonly #secrets: (IdSecret | undefined)[] = []
   /** For each type and owner: the last tick in which the rules have spawned such an entity, and how many. */
   readonly #counts: Int32Array
   readonly #blocks: (IdBlock | undefined)[] = []
-  /** The first id after all blocks. */
+  /** Blocks lie in rounds of one block for each type. These are the first id of all rounds, and the first after them. */
+  #start = 1
   #end = 1
+  #roundSize = 0
   readonly #drawnInSteps: number[] = []
   /** The index in `#counts` and the id of each spawn of the rules in this tick. */
   readonly #drawnByRules: number[] = []
@@ -46,19 +47,23 @@ export class OpaqueIdSource implements OpaqueIds {
     this.#counts = new Int32Array(2 * match.game.entities.length * match.game.seatRows)
   }
 
-  /** The seat's next player gets another one. */
   secretOf(seat: number): IdSecret {
-    if (predictsAll(this.#match.game)) return NO_SECRET
-    let player: ServerPlayer | undefined
-    for (let i = 0; i < this.#players.length; i++) if (this.#players[i]?.seat === seat) player = this.#players[i]
-    const known = this.#bySeat[seat]
-    return known !== undefined && known.player === player ? known.secret : this.#derive(seat, player)
+    return this.#secrets[seat] ?? this.#derive(seat)
   }
 
-  #derive(seat: number, player: ServerPlayer | undefined): IdSecret {
-    const secret = [0, 1, 2, 3].map((word) => this.#seatHash.bitsAt(seat, hashText(player?.id ?? '') | 0, word))
-    this.#bySeat[seat] = { player, secret }
-    return secret
+  #derive(seat: number): IdSecret {
+    const player = hashText(this.#players.find((one) => one.seat === seat)?.id ?? '') | 0
+    this.#secrets[seat] = [0, 1, 2, 3].map((word) => this.#seatHash.bitsAt(seat, player, word))
+    return this.#secrets[seat]
+  }
+
+  /** Each player of a seat gets another secret. */
+  admitted({ seat }: ServerPlayer): void {
+    this.#secrets[seat] = undefined
+  }
+
+  left({ seat }: ServerPlayer): void {
+    this.#secrets[seat] = undefined
   }
 
   draw(typeIndex: number, owner: number): number {
@@ -99,24 +104,35 @@ export class OpaqueIdSource implements OpaqueIds {
 
   #blockOf(typeIndex: number): IdBlock {
     if (this.#blocks.length === 0) this.#openAll()
-    const block = this.#blocks[typeIndex]
-    if (block !== undefined && block.left > 0) return block
-    this.#blocks[typeIndex] = this.#open(typeIndex)
+    const block = this.#blocks[typeIndex] as IdBlock
+    if (block.left > 0) return block
+    // Each type keeps its place in every round, so the spawns of other types do not move its blocks.
+    const place = (block.first - this.#start) % this.#roundSize
+    const next = block.first - place + this.#roundSize
+    if (next + this.#roundSize > FIRST_KEYED_ID) {
+      this.#openAll(1)
+      return this.#blocks[typeIndex] as IdBlock
+    }
+    this.#end = Math.max(this.#end, next + this.#roundSize)
+    this.#blocks[typeIndex] = this.#open(next + place, block.size)
     return this.#blocks[typeIndex]
   }
 
-  /** All types get their first blocks together, so that no block's place tells which types have spawned. */
-  #openAll(): void {
-    const { game, sim } = this.#match
-    this.#end = sim.world.ints[HEADER_NEXT_ID] ?? 1
-    for (const { index, grid } of game.entities) this.#blocks[index] = grid ? undefined : this.#open(index)
+  /** Opens the first round, which has a block for each type. */
+  #openAll(start = this.#match.sim.world.ints[HEADER_NEXT_ID] ?? 1): void {
+    this.#start = this.#end = start
+    for (const { index, grid, max } of this.#match.game.entities) {
+      if (grid) continue
+      // A block is at most half used, and one tick's steps cannot fill the rest.
+      const size = Math.max(MIN_BLOCK_SIZE, 4 * max)
+      this.#blocks[index] = this.#open(this.#end, size)
+      this.#end += size
+    }
+    this.#roundSize = this.#end - start
+    if (this.#end > FIRST_KEYED_ID && start > 1) this.#openAll(1)
   }
 
-  #open(typeIndex: number): IdBlock {
-    // A block is at most half used, and one tick's steps cannot fill the rest.
-    const size = Math.max(MIN_BLOCK_SIZE, 4 * this.#match.sim.world.table(typeIndex).type.max)
-    const first = this.#end + size > FIRST_KEYED_ID ? 1 : this.#end
-    this.#end = first + size
+  #open(first: number, size: number): IdBlock {
     return new IdBlock(first, size, this.#blockHash.bitsAt(first, 0, 0))
   }
 
