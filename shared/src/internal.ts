@@ -538,7 +538,7 @@ export {
 export { type LifeEvent, type Lifetimes, lifetimeWindow, perTickLifetimes, unlistedEvent } from './world/lifetimes.ts'
 export { packedLevelOf, useLevel } from './world/load-level.ts'
 export type { IdSecret, OpaqueIds } from './world/opaque-id.ts'
-export { CIRCLE, type PathSweep, type RadiusQuery } from './world/radius-query.ts'
+export { CIRCLE, type PathSweep, RadiusQuery } from './world/radius-query.ts'
 export { maxSnapshots, SnapshotRing } from './world/snapshot-ring.ts'
 export { isAfterPress, isKeyOfTick, KEY_ORDINALS, makeKey, seatOfKey } from './world/spawn-key.ts'
 export { TickLog } from './world/tick-log.ts'

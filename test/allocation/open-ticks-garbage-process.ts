@@ -1,4 +1,5 @@
 /** Prints how many bytes a tick allocates while half of the players hold their inputs, and the others stall. */
+import type { Table } from '@tickmesh/shared/internal'
 import { makeBodiesGame, PLAYERS } from './bodies-game.ts'
 import { ServerRoom } from './server-room.ts'
 import { tickGarbage, warmUp } from './tick-garbage.ts'
@@ -9,7 +10,7 @@ const COUNTED_STRETCHES = 100
 
 const visit = () => {}
 
-function query({ world: { body } }): void {
+function query({ world: { body } }: { world: { body: Table } }): void {
   for (let i = 0; i < body.count; i++) body.around(body.at(i), 50, visit)
 }
 

@@ -1,7 +1,7 @@
 /** Secrets that last for less than the time between two snapshots, or for a part of a tick. */
 import { bool, defineGame, defineRules, defineState, fixed, int, press, stateOf, watchable } from 'tickmesh'
 import type { Interest } from 'tickmesh/server'
-import { type TestMatch, testSecret } from 'tickmesh/testing'
+import { type TestMatch, testMatch, testSecret } from 'tickmesh/testing'
 import { describe, expect, it } from 'vitest'
 
 const LONG = { tags: ['long'] }
@@ -145,15 +145,27 @@ describe('a teleport between two snapshots', () => {
 })
 
 it('an event goes by the `center` of its moment, however many came before it in the tick', LONG, () => {
-  const center: Interest<Night>['center'] = ({ state }) => Array(600).fill({ x: state.cameraX, y: 0 })
+  const center: Interest<Night>['center'] = ({ state }) => Array(32).fill({ x: state.cameraX, y: 0 })
   return play({ grid: { radius: 100 }, center }, [
     (room, value) => {
-      room.emit('bang', { x: 0, y: 0, value: 0 })
+      for (let n = 0; n < 20; n++) room.emit('bang', { x: 0, y: 0, value: 0 })
       room.state.cameraX = FAR
       room.emit('bang', { x: 0, y: 0, value })
       room.state.cameraX = 0
     },
   ])
+})
+
+it("an army's `center` is not asked again for each event of a tick", async () => {
+  let calls = 0
+  const center = () => Array(33).fill({ x: 0 * calls++, y: 0 })
+  const match = testMatch(gameOf('own'), { state: night, interest: { grid: { radius: 100 }, center } })
+  await match.join()
+  const before = calls
+  match.room.call(() => {
+    for (let n = 0; n < 20; n++) match.room.emit('bang', { x: 0, y: 0, value: 0 })
+  })
+  expect(calls - before).toBeLessThanOrEqual(1)
 })
 
 it('a kill cam does not tell how often the watched player has pressed before', LONG, async () => {

@@ -41,6 +41,16 @@ export interface OnlookerSources {
   warn(problem: string): void
 }
 
+/** An answer of `center` with more points holds for its whole tick. Otherwise each shot of an army would list all its soldiers. */
+const MAX_FRESH_POINTS = 32
+
+/** The latest answer of `center` for a seat. */
+interface Centres {
+  readonly points: Viewpoints
+  tick: number
+  forRules: object | undefined
+}
+
 export class EntityViewers {
   /** How many integers a set of viewers takes. */
   readonly words: number
@@ -54,7 +64,7 @@ export class EntityViewers {
   private readonly reader = new EntityBoundsReader()
   /** For each seat: the squared distance from its nearest viewpoint to `reader.box`. */
   private readonly nearest: Float64Array
-  private readonly centres: Viewpoints
+  private readonly centres: (Centres | undefined)[]
   /** The types that have a `parentRef`. */
   private readonly attachable: readonly Table[]
   /** The entity and its ancestors, up to the root. Only the first `lineLength` are valid. */
@@ -72,7 +82,7 @@ export class EntityViewers {
     this.viewers = viewers
     this.words = (seatRows + 31) >> 5
     this.nearest = new Float64Array(seatRows)
-    this.centres = new Viewpoints(setup, sources.warn)
+    this.centres = Array.from({ length: seatRows }, () => undefined)
     this.attachable = sources.world.tables.filter(({ type }) =>
       type.fields.some(({ field }) => (field as ParentField).parent),
     )
@@ -208,7 +218,7 @@ export class EntityViewers {
 
   /** Fills `nearest`, at least for these seats. */
   private measure(seats: Int32Array): void {
-    const { nearest, centres } = this
+    const { nearest } = this
     const { rule, tables } = this.setup
     for (let seat = 0; seat < nearest.length; seat++) nearest[seat] = Number.POSITIVE_INFINITY
     if (rule.center === undefined) {
@@ -218,12 +228,26 @@ export class EntityViewers {
     for (let i = rule.center === undefined ? this.sources.players.length : 0; i < this.count; i++) {
       const player = this.at(i)
       if (!player.seated || !hasBit(seats, player.seat)) continue
-      // Any write since the last call may have changed the answer, so none is kept.
-      centres.ask(this.sources.room(), player.forRules)
+      const centres = this.centresOf(player)
       for (let n = 0; n < centres.target.length; n++) centres.target[n] = this.reader.box[n] ?? 0
       centres.measureBox()
       nearest[player.seat] = centres.squared[0] ?? 0
     }
+  }
+
+  private centresOf({ seat, forRules }: Onlooker): Viewpoints {
+    const tick = this.sources.openTick()
+    this.centres[seat] ??= { points: new Viewpoints(this.setup, this.sources.warn), tick: -1, forRules }
+    const known = this.centres[seat]
+    const { points } = known
+    if (points.count > MAX_FRESH_POINTS && known.tick === tick && known.forRules === forRules) {
+      if (points.tree === undefined) points.index()
+      return points
+    }
+    points.ask(this.sources.room(), forRules)
+    known.tick = tick
+    known.forRules = forRules
+    return points
   }
 
   /** Entities that were despawned in this tick still count: a player who has just died sees what has killed it. */

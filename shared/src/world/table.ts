@@ -78,13 +78,6 @@ export class Table implements Iterable<View> {
     return this.views[row] ?? this.objects.make(row)
   }
 
-  /** Returns a row whose entity was despawned in this tick, or -1. */
-  despawnedRow(): number {
-    let row = this.count - 1
-    while (row >= 0 && this.livesAt(row)) row--
-    return row
-  }
-
   /** Call this before a new entity takes the row of a despawned entity. */
   reuseRow(row: number): void {
     this.objects.release(row, this.#world.ints)
@@ -109,18 +102,18 @@ export class Table implements Iterable<View> {
     CIRCLE[0] = x
     CIRCLE[1] = y
     CIRCLE[2] = radius
-    this.radiusQuery().visit(visit)
+    this.#query().visit(visit)
   }
 
   around(entity: View, radius: number, visit: (entity: View) => void): void {
     const centres = this.#world.tables[entity?._type?.index ?? -1]
     if (centres === undefined) throw noEntity(this.type)
-    centres.radiusQuery().centreOn(entity)
+    centres.#query().centreOn(entity)
     CIRCLE[2] = radius
-    this.radiusQuery().visit(visit, entity)
+    this.#query().visit(visit, entity)
   }
 
-  radiusQuery(): RadiusQuery {
+  #query(): RadiusQuery {
     this.#radiusQuery ??= new RadiusQuery(this, this.#world, this.#world.game.up)
     return this.#radiusQuery
   }
@@ -168,6 +161,13 @@ export class Table implements Iterable<View> {
   }
 }
 if (FULL_TEXTS) actAsArray(Table.prototype)
+
+/** Returns a row whose entity was despawned in this tick, or -1. */
+export function despawnedRow(table: Table): number {
+  let row = table.count - 1
+  while (row >= 0 && table.livesAt(row)) row--
+  return row
+}
 
 function noEntity({ name }: CompiledEntity): Error {
   return usageError(

@@ -51,7 +51,7 @@ import type { Lifetimes } from './lifetimes.ts'
 import type { OpaqueIds } from './opaque-id.ts'
 import type { PathSweep } from './radius-query.ts'
 import { rememberTable } from './scratch-world-copy.ts'
-import { Table, type TableHost } from './table.ts'
+import { despawnedRow, Table, type TableHost } from './table.ts'
 
 export type { View } from './entity-view.ts'
 export type { Table } from './table.ts'
@@ -296,7 +296,7 @@ export class World implements TableHost {
    */
   spawnByRules(typeIndex: number, id: number, owner: number): View {
     const table = this.table(typeIndex)
-    const row = table.count < table.type.max ? -1 : table.despawnedRow()
+    const row = table.count < table.type.max ? -1 : despawnedRow(table)
     if (row < 0) return this.spawn(typeIndex, id, owner)
     const seat = checkedSeat(this, owner, `${table.type.name}.owner`)
     this.seal()

@@ -4,6 +4,7 @@ import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { defineGame } from '../../src/definition/define-game.ts'
 import { int } from '../../src/fields/field.ts'
 import type { View } from '../../src/world/entity-view.ts'
+import { despawnedRow } from '../../src/world/table.ts'
 import { World } from '../../src/world/world.ts'
 import { Match } from '../sim/duel.ts'
 
@@ -25,7 +26,7 @@ it('an object shows the same entity after any spawns, despawns and rollbacks', {
     const kept = new Map<View, number>()
     for (const [kind, number] of changes) {
       const id = number + 1
-      const hasRoom = table.count < 6 || table.despawnedRow() >= 0
+      const hasRoom = table.count < 6 || despawnedRow(table) >= 0
       if (kind === 'spawn' && hasRoom && !world.has(id)) world.assign(world.spawnByRules(1, id, 0), { tag: id })
       if (kind === 'despawn' && table.count > 0) world.despawn(table.at(number % table.count))
       if (kind === 'settle' || kind === 'save' || kind === 'load') world.settle()

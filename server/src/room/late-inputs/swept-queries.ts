@@ -1,5 +1,5 @@
 /** Lets `within` and `around` of a table find an entity at each position that it has skipped in a catch-up. */
-import { CIRCLE, type Finder, type PathSweep, type RadiusQuery, type View, type World } from '@tickmesh/shared/internal'
+import { CIRCLE, type Finder, type PathSweep, RadiusQuery, type View, type World } from '@tickmesh/shared/internal'
 import type { SeenPath } from './seen-path.ts'
 import type { SkippedPaths } from './skipped-paths.ts'
 import { SweptHitFinder } from './swept-hit-finder.ts'
@@ -7,6 +7,8 @@ import { SweptHitFinder } from './swept-hit-finder.ts'
 export class SweptQueries implements PathSweep {
   readonly #world: World
   readonly #skipped: SkippedPaths
+  /** By entity type. */
+  readonly #queries: RadiusQuery[] = []
   /** The x, y and radius that `#meets` tests. */
   readonly #circle = new Float64Array(3)
 
@@ -84,7 +86,9 @@ export class SweptQueries implements PathSweep {
     query.centreOn(entity)
     this.#circle[0] = CIRCLE[0] as number
     this.#circle[1] = CIRCLE[1] as number
-    return this.#hasPassed(this.#world.table(path.type.index).radiusQuery(), path)
+    const { index } = path.type
+    this.#queries[index] ??= new RadiusQuery(this.#world.table(index), this.#world, this.#world.game.up)
+    return this.#hasPassed(this.#queries[index], path)
   }
 
   #meets(query: RadiusQuery, entity: View): boolean {
