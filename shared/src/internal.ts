@@ -357,7 +357,7 @@ export { createInputHead, type InputMessageHead, MAX_RECORDS, readInputHead } fr
 export { holdTicks, isSameInput, NEUTRAL_HOLD_MS, REPEAT_MS } from './wire/inputs/input-hold-duration.ts'
 export { InputRing, STAMP_INTS, TICK_STAMP } from './wire/inputs/input-ring.ts'
 export { usesOwnHeldInputs } from './wire/inputs/late-press.ts'
-export { assertPlain } from './wire/messages/assert-plain.ts'
+export { assertPlain, plainProblem } from './wire/messages/assert-plain.ts'
 export { type AttributePatch, afterPatch, applyPatch, reshaped } from './wire/messages/attribute-patch.ts'
 export { decodeControl, encodeControl } from './wire/messages/control-codec.ts'
 export type {
@@ -374,6 +374,7 @@ export {
   diffViews,
   type SharedDifferences,
 } from './wire/messages/diff-attributes.ts'
+export { placeOf } from './wire/messages/find-unserializable.ts'
 export {
   isLobbyAttributes,
   isLobbyChannel,
@@ -430,7 +431,7 @@ export {
   type Validator,
   where,
 } from './wire/messages/message-validators.ts'
-export { SERVER_CONTROL_LIMITS } from './wire/messages/msgpack-validator.ts'
+export { MAX_CONTROL_DEPTH, SERVER_CONTROL_LIMITS } from './wire/messages/msgpack-validator.ts'
 export { packControl } from './wire/messages/pack-control.ts'
 export {
   isEventList,
@@ -447,12 +448,15 @@ export { parseLobbyServerMessage } from './wire/messages/parse-lobby-server-mess
 export {
   copyPlain,
   equalPlain,
+  getOwn,
   isObject,
   isPlainKey,
   isPlainObject,
   MAX_PLAIN_DEPTH,
+  MAX_STRING_BYTES,
   type PlainObject,
-  plainProblem,
+  packedKeyBytes,
+  setOwn,
 } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
 export { packShortAttributes, unpackShortAttributes } from './wire/messages/short-attributes.ts'

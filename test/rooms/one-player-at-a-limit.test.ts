@@ -29,8 +29,11 @@ const LIMITS = {
   'the length of a list in a message': [(room) => room.broadcast('bag', { items: [1, 2, 3] }), 'at most 2'],
   'the size of a message': [(room) => room.broadcast('bag', { notes: Array(60).fill('ä'.repeat(4_096)) }), 'too large'],
   'the size of its attributes': [(_, player) => player.setAttributes({ title: 'a'.repeat(7_000) }), 'too large'],
-  'the depth of attributes': [(room) => room.setAttributes({ scores: nested(8) }), 'too deeply'],
-  'the keys of attributes': [(room) => room.setAttributes({ scores: { constructor: 1 } }), 'constructor'],
+  'the depth of attributes': [(room) => room.setAttributes({ scores: { all: nested(63) } }), 'scores.all.* 64 levels'],
+  'the keys of attributes': [
+    (room) => room.setAttributes({ scores: { ['k'.repeat(16_385)]: 1 } }),
+    'scores.*kkk.* key of more than 16384 bytes',
+  ],
   'the size of the options of a travel': [
     (room, player) => room.travel(player, { room: 'cave', options: { note: 'a'.repeat(2_000) } }),
     'at most 1024',

@@ -61,7 +61,7 @@ export interface CreateOptions {
    * Plain data of up to 8 kB for `room.options`, such as a list of words. Only the game's rules get it: no list shows it,
    * and no player is sent it.
    *
-   * It may have 2,000 values, 7 levels deep.
+   * It may have 2,000 values, 63 levels deep.
    */
   readonly options?: Readonly<Record<string, unknown>>
 }

@@ -3,7 +3,7 @@
  * what is equal in both is the same object.
  */
 
-import { type AttributePatch, hasOwn, reshaped } from '@tickmesh/shared/internal'
+import { type AttributePatch, getOwn, reshaped, setOwn } from '@tickmesh/shared/internal'
 
 type Attributes = Readonly<Record<string, unknown>>
 
@@ -20,10 +20,11 @@ export function shareUnchanged<Value>(before: unknown, after: Value): Value {
   const moved = Array.isArray(before) && Array.isArray(after) ? movedItems(before, after) : []
   const parts: Record<string, unknown> = after
   const keys = Object.keys(parts)
-  let isSame = keys.length === Object.keys(before).length
+  const oldKeys = Object.keys(before)
+  let isSame = keys.length === oldKeys.length
   for (const [at, key] of keys.entries()) {
-    parts[key] = moved[at] ?? shareUnchanged(before[key], parts[key])
-    if (parts[key] !== before[key]) isSame = false
+    parts[key] = moved[at] ?? shareUnchanged(getOwn(before, key), parts[key])
+    if (key !== oldKeys[at] || parts[key] !== before[key]) isSame = false
   }
   return isSame ? (before as Value) : after
 }
@@ -58,10 +59,11 @@ function afterPatch(before: unknown, patch: AttributePatch): Attributes | undefi
   if (after === undefined || !isNested(before)) return undefined
   const { set = {}, in: inside = {} } = patch
   if (Array.isArray(before)) setItems(before, after, set)
-  else for (const [key, value] of Object.entries(set)) after[key] = shareUnchanged(before[key], value)
+  else for (const [key, value] of Object.entries(set)) setOwn(after, key, shareUnchanged(getOwn(before, key), value))
   for (const [key, inner] of Object.entries(inside)) {
-    after[key] = afterPatch(hasOwn(after, key) ? after[key] : undefined, inner)
-    if (after[key] === undefined) return undefined
+    const part = afterPatch(getOwn(after, key), inner)
+    if (part === undefined) return undefined
+    setOwn(after, key, part)
   }
   return hasSameParts(before, after) ? before : after
 }
@@ -70,8 +72,8 @@ function hasSameParts(before: Attributes, after: Attributes): boolean {
   // `Object.keys` would make a string for each item.
   if (Array.isArray(before) && Array.isArray(after))
     return before.length === after.length && after.every((item, at) => item === before[at])
-  const names = Object.keys(after)
-  return names.length === Object.keys(before).length && names.every((key) => after[key] === before[key])
+  const [keys, oldKeys] = [Object.keys(after), Object.keys(before)]
+  return keys.length === oldKeys.length && keys.every((key, at) => key === oldKeys[at] && after[key] === before[key])
 }
 
 /** An item that has moved in a list arrives anew. So the new items are compared with all that the list has lost. */

@@ -7,6 +7,7 @@ import {
   is,
   isRecord,
   listOf,
+  MAX_CONTROL_DEPTH,
   optional,
   readerOf,
   record,
@@ -26,7 +27,7 @@ import { ANY_DATA, COUNT, NAME, STRING } from '../room/state/state-change-valida
 const VERSION = 2
 const MAX_BYTES = 64 * 1024 * 1024
 const MAX_ITEMS = 1_048_576
-const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 32, maxElements: MAX_ITEMS, maxStringBytes: MAX_BYTES }
+const LIMITS = { maxBytes: MAX_BYTES, maxDepth: MAX_CONTROL_DEPTH, maxElements: MAX_ITEMS, maxStringBytes: MAX_BYTES }
 
 const BYTES = is((value): value is Uint8Array => value instanceof Uint8Array)
 const INTS = listOf(

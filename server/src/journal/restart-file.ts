@@ -12,6 +12,7 @@ import {
   isEpochTriple,
   isRecord,
   type JournalRecord,
+  MAX_CONTROL_DEPTH,
   packRecords,
   RECORD_HEAD,
   RECORD_KEYFRAME,
@@ -33,7 +34,7 @@ export interface RestartFile {
 }
 
 const MAX_BYTES = 64 * 1024 * 1024
-const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 16, maxElements: 65_536, maxStringBytes: MAX_BYTES }
+const LIMITS = { maxBytes: MAX_BYTES, maxDepth: MAX_CONTROL_DEPTH, maxElements: 65_536, maxStringBytes: MAX_BYTES }
 const NO_HEAD: Readonly<Record<string, unknown>> = {}
 const NOTHING = new Uint8Array(0)
 

@@ -59,7 +59,7 @@ describe('limits', () => {
       /BAD_ARGUMENT.*"name".*Send large data as messages/,
     )
     expect(() => room.call(() => room.set.merge({ name: 'x'.repeat(17_000) }))).toThrow(
-      /room\.attributes\.name contains a string of more than/,
+      /of the room .*: name is a string of more than 16384 bytes/,
     )
     expect([set.now, set.draft, set.changed]).toEqual([{ name: '' }, { name: '' }, false])
   })
@@ -97,8 +97,8 @@ describe('limits', () => {
       [new Uint8Array(2), 'hand[1] is a Uint8Array. Use an array: [...bytes].'],
       [new Set(), 'hand[1] is a Set. Use an array: [...set].'],
     ]
-    for (const value of [new Date(0), () => 1, Number.NaN, undefined, { constructor: 1 }, circle])
-      cases.push([value, /BAD_ARGUMENT: .*(Use|Leave)/])
+    for (const value of [new Date(0), () => 1, Number.NaN, undefined, circle])
+      cases.push([value, /BAD_ARGUMENT: .*(Use|Leave|Nest)/])
     for (const [value, error] of cases) {
       expect(() => call(() => set.merge({ hand: [1, value] }))).toThrow(error)
       expect(() => call(() => data().hand.push(value))).toThrow(error)

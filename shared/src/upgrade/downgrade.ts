@@ -10,6 +10,7 @@ import type { Replica } from '../journal/replica.ts'
 import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { isCount, isRecord, isText } from '../wire/messages/message-checks.ts'
 import { is, listOf, optional, readerOf, record } from '../wire/messages/message-validators.ts'
+import { MAX_CONTROL_DEPTH } from '../wire/messages/msgpack-validator.ts'
 import { copyPlain, isObject } from '../wire/messages/plain-data.ts'
 import { FieldReadTracker } from './field-read-tracker.ts'
 import { rowsOf, valuesOf } from './raw-field-value.ts'
@@ -49,7 +50,7 @@ interface ValuesBack {
 const PLACE = 'rules.upgrade.back'
 const MAX_BYTES = 512 * 1024
 const MAX_TEXT = 1_024
-const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 20, maxElements: MAX_BYTES, maxStringBytes: MAX_BYTES }
+const LIMITS = { maxBytes: MAX_BYTES, maxDepth: MAX_CONTROL_DEPTH, maxElements: MAX_BYTES, maxStringBytes: MAX_BYTES }
 const TEXT = is((value): value is string => isText(value, MAX_BYTES))
 const readValuesBack = readerOf(
   record<ValuesBack>({

@@ -2,16 +2,18 @@
  * What a persistent world has, but its version of the game cannot hold. Each thing has the description that is needed to
  * read it. This is a part of saved worlds, so a change needs a new format of saved worlds.
  */
+
 import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { isCount } from '../wire/messages/message-checks.ts'
 import { is, listOf, optional, readerOf, record, shape, type Validated } from '../wire/messages/message-validators.ts'
+import { MAX_CONTROL_DEPTH } from '../wire/messages/msgpack-validator.ts'
 import type { Raw, Row } from './raw-field-value.ts'
 import { FIELD, FIELDS } from './schema-description.ts'
 
 export const MAX_ASIDE_BYTES = 2 * 1024 * 1024
 /** The caller compares the size with `MAX_ASIDE_BYTES`, so that its error can say what is too large. */
 const MAX = 2 ** 30
-const LIMITS = { maxBytes: MAX, maxDepth: 32, maxElements: MAX, maxStringBytes: MAX }
+const LIMITS = { maxBytes: MAX, maxDepth: MAX_CONTROL_DEPTH, maxElements: MAX, maxStringBytes: MAX }
 
 const TEXT = is((value): value is string => typeof value === 'string')
 const ANY = (value: unknown) => value

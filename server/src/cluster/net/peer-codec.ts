@@ -4,7 +4,7 @@
  * The receiver of `body` must check its content.
  */
 import { NetError } from '@tickmesh/shared'
-import { decodeControl, encodeControl, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
+import { decodeControl, encodeControl, MAX_CONTROL_DEPTH, PROTOCOL_VERSION } from '@tickmesh/shared/internal'
 import { isShardId } from '../../core/shard-id.ts'
 import type { PeerEnvelope } from '../node/cluster-node-api.ts'
 import { COMMIT, isCommit, packCommit, unpackCommit } from './tick-commit-codec.ts'
@@ -12,7 +12,7 @@ import { COMMIT, isCommit, packCommit, unpackCommit } from './tick-commit-codec.
 export const MAX_ENVELOPE_BYTES = 4 * 1024 * 1024
 const LIMITS = {
   maxBytes: MAX_ENVELOPE_BYTES,
-  maxDepth: 16,
+  maxDepth: MAX_CONTROL_DEPTH,
   maxElements: 524_288,
   maxStringBytes: MAX_ENVELOPE_BYTES,
 }

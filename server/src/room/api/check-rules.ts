@@ -156,7 +156,7 @@ function checkState(
   try {
     const first = state.initial()
     if (!isObject(first)) throw new Error('its result is not a plain object.')
-    assertPlain(first, 'its result', Number.POSITIVE_INFINITY)
+    assertPlain(first, 'its result', { maxValues: Number.POSITIVE_INFINITY })
   } catch (error) {
     throw refuse(`rules.state.initial fails: ${describeThrown(error)}`, 'Return an object of plain data.')
   }

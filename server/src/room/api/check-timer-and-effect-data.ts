@@ -1,5 +1,5 @@
 import { NetError, type Plain } from '@tickmesh/shared'
-import { copyPlain, encodeControl, wellFormed } from '@tickmesh/shared/internal'
+import { copyPlain, encodeControl, MAX_CONTROL_DEPTH, wellFormed } from '@tickmesh/shared/internal'
 import { assertFits } from './assert-fits.ts'
 
 export interface CheckedData {
@@ -36,7 +36,7 @@ const DELIVERY_LIMITS: DataLimits = { ...EFFECT_LIMITS, remedy: 'Deliver it in p
 /** A standby's note has room for this beside the effect's data. */
 const MAX_RESULT_JSON_BYTES = 196_608
 /** Larger data are refused before their size is known. */
-const MEASURED = { maxBytes: 16_777_216, maxDepth: 16, maxElements: 65_536, maxStringBytes: 16_777_216 }
+const MEASURED = { maxBytes: 16_777_216, maxDepth: MAX_CONTROL_DEPTH, maxElements: 65_536, maxStringBytes: 16_777_216 }
 const MAX_KEY_LENGTH = 1_024
 
 /**

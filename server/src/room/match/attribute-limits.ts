@@ -1,14 +1,15 @@
 /** What attributes may contain, and how large they may be. Each check costs only what has changed. */
 import { NetError } from '@tickmesh/shared'
 import {
+  assertPlain,
   isObject,
   isPlainKey,
   MAX_PLAIN_DEPTH,
   type PlainObject,
+  packedKeyBytes,
   SERVER_CONTROL_LIMITS,
   wellFormed,
 } from '@tickmesh/shared/internal'
-import { assertFits } from '../api/assert-fits.ts'
 import {
   type DataFormat,
   growth,
@@ -42,7 +43,7 @@ const VALUES: Measure = { leaf: () => 1, key: () => 0, frame: () => 1 }
 export const PACKED_BYTES: Measure = {
   leaf: (value) =>
     typeof value === 'string' ? stringBytes(value) : typeof value === 'number' ? numberBytes(value) : 1,
-  key: stringBytes,
+  key: packedKeyBytes,
   frame: (count) => (count < 16 ? 1 : 3),
 }
 const FORMATS = { room: formatOf('room'), player: formatOf('player') }
@@ -53,17 +54,19 @@ export function plainFormat(refuse: DataFormat['refuse']): DataFormat {
     maxDepth: MAX_PLAIN_DEPTH,
     isObject,
     text: (text) => (isTooLong(text) ? undefined : wellFormed(text)),
-    key: (key) => (isPlainKey(key) ? wellFormed(key) : undefined),
+    key: (key) => (isPlainKey(key) ? key : undefined),
     refuse,
   }
 }
 
 function formatOf(owner: AttributeOwner): DataFormat {
   return plainFormat((data) => {
-    assertFits(data, `the attribute object of the ${owner}`, MAX_VALUES, SHORTEN)
-    const name = Object.entries(data).find(([, value]) => hasLongString(value))?.[0]
-    const problem = `${owner}.attributes.${name} contains a string of more than ${maxStringBytes} bytes.`
-    throw new NetError('BAD_ARGUMENT', problem, 'Shorten it. Send large data as messages, in pieces.')
+    assertPlain(data, `the attribute object of the ${owner}`, {
+      maxValues: MAX_VALUES,
+      maxStringBytes,
+      shorten: SHORTEN,
+    })
+    throw new NetError('BAD_ARGUMENT', `${owner}.attributes is not plain data.`, 'Use no getters or proxies in it.')
   })
 }
 
@@ -120,11 +123,6 @@ function maxBytes(owner: AttributeOwner): number {
 export function isTooLong(text: string): boolean {
   // A UTF-16 unit takes at most three bytes.
   return text.length * 3 > maxStringBytes && utf8Length(wellFormed(text)) > maxStringBytes
-}
-
-function hasLongString(value: unknown): boolean {
-  if (typeof value === 'string') return isTooLong(value)
-  return typeof value === 'object' && value !== null && Object.values(value).some(hasLongString)
 }
 
 function stringBytes(text: string): number {

@@ -1,7 +1,15 @@
 /** What a room's private state and its views may contain, and how large they may be. */
 import { NetError } from '@tickmesh/shared'
-import { isObject, isPlainKey, MAX_PLAIN_DEPTH, type PlainObject, wellFormed } from '@tickmesh/shared/internal'
-import { assertFits } from '../api/assert-fits.ts'
+import {
+  assertPlain,
+  isObject,
+  isPlainKey,
+  MAX_PLAIN_DEPTH,
+  MAX_STRING_BYTES,
+  type PlainObject,
+  setOwn,
+  wellFormed,
+} from '@tickmesh/shared/internal'
 import { isContainer } from '../drafts/draft-node.ts'
 import type { Leaf } from '../drafts/frozen-versions.ts'
 import { type AttributeVersion, isTooLong, measured, PACKED_BYTES, plainFormat } from './attribute-limits.ts'
@@ -16,8 +24,8 @@ const VIEW_NAME = 'the result of `view`'
 const STATE = plainFormat((data) => refuse(data, 'room.state'))
 
 function refuse(data: unknown, name: string): never {
-  assertFits(data, name, MAX_VALUES, SHORTEN)
-  throw new NetError('BAD_ARGUMENT', `${name} contains a string of more than 16384 bytes.`, 'Split it into several.')
+  assertPlain(data, name, { maxValues: MAX_VALUES, maxStringBytes: MAX_STRING_BYTES, shorten: SHORTEN })
+  throw new NetError('BAD_ARGUMENT', `${name} is not plain data.`, 'Use no getters or proxies in it.')
 }
 
 function checkSize(name: string, { bytes, count }: Omit<AttributeVersion, 'value'>, maxBytes: number): void {
@@ -86,9 +94,9 @@ function partOf(data: object, depth: number): Part {
     const entries = Object.entries(data)
     for (const [key, given] of entries) {
       if (!isPlainKey(key)) throw REFUSED
-      isConstant &&= given !== undefined && key === wellFormed(key)
+      isConstant &&= given !== undefined
       if (given === undefined) continue
-      object[wellFormed(key)] = add(given)
+      setOwn(object, key, add(given))
       part.bytes += PACKED_BYTES.key(key)
     }
     part.bytes += PACKED_BYTES.frame(entries.length)

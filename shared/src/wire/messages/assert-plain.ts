@@ -4,18 +4,28 @@
  */
 import { NetError } from '../../errors/error.ts'
 import type { Plain } from '../../game/inferred-types.ts'
-import { findUnserializable } from './find-unserializable.ts'
-import { isObject, MAX_PLAIN_DEPTH, MAX_PLAIN_VALUES, plainProblem } from './plain-data.ts'
+import { type DataRules, findUnserializable, type Unserializable } from './find-unserializable.ts'
+import { isObject, MAX_PLAIN_DEPTH } from './plain-data.ts'
 
-/** Throws BAD_ARGUMENT if `value` is not plain data. `name` says what it is, such as "the identity". */
-export function assertPlain(value: unknown, name: string, maxValues = MAX_PLAIN_VALUES): asserts value is Plain {
-  const problem = plainProblem(value, MAX_PLAIN_DEPTH, { values: maxValues })
-  if (problem === undefined) return
-  const found = findUnserializable(value, (object) => (isObject(object) ? object : undefined))
-  if (found === undefined) {
-    const remedy = `Use at most ${maxValues} values, nested at most ${MAX_PLAIN_DEPTH} levels deep, without cycles.`
-    throw new NetError('BAD_ARGUMENT', `${name} ${problem}.`, remedy)
-  }
-  const what = found.place === '' ? name : `${name} is not plain data: ${found.place.replace(/^\./, '')}`
-  throw new NetError('BAD_ARGUMENT', `${what} ${found.problem}.`, found.remedy)
+export type PlainLimits = Partial<Omit<DataRules, 'fields'>>
+
+function problemIn(value: unknown, limits: PlainLimits): Unserializable | undefined {
+  const fields = (object: unknown) => (isObject(object) ? object : undefined)
+  return findUnserializable(value, { maxDepth: MAX_PLAIN_DEPTH, ...limits, fields })
+}
+
+function predicateOf({ place, problem }: Unserializable): string {
+  return place === '' ? problem : `is not plain data: ${place} ${problem}`
+}
+
+/** Returns what is wrong with `value`, such as "is not plain data: hand[2] is NaN", or undefined. */
+export function plainProblem(value: unknown, limits: PlainLimits = {}): string | undefined {
+  const found = problemIn(value, limits)
+  return found && predicateOf(found)
+}
+
+/** Throws BAD_ARGUMENT if `value` is not plain data within the limits. `name` says what it is, such as "the identity". */
+export function assertPlain(value: unknown, name: string, limits: PlainLimits = {}): asserts value is Plain {
+  const found = problemIn(value, limits)
+  if (found !== undefined) throw new NetError('BAD_ARGUMENT', `${name} ${predicateOf(found)}.`, found.remedy)
 }

@@ -1,6 +1,6 @@
 /**
- * Patches: the difference between two versions of a room's or player's attributes. They reach up to three levels into
- * objects and arrays, and replace deeper ones as a whole. A patch that does not fit the attributes changes nothing.
+ * Patches: the difference between two versions of a room's or player's attributes. They reach into objects and
+ * arrays at any depth. A patch that does not fit the attributes changes nothing.
  */
 
 import type { Plain } from '../../game/inferred-types.ts'
@@ -8,21 +8,22 @@ import { hasOwn } from '../../platform/has-own.ts'
 import {
   type Budget,
   copyPlain,
+  getOwn,
   isObject,
-  isPlainKey,
+  isPlain,
   keysOf,
   MAX_PLAIN_DEPTH,
   MAX_PLAIN_VALUES,
   type PlainObject,
-  plainProblem,
+  setOwn,
 } from './plain-data.ts'
 
 /** Removes items of an array, and adds places for others there. Those are null until `set` fills them. */
 export type Splice = readonly [start: number, removed: number, added: number]
 
 /**
- * The parts are applied in this order. No name is in more than one of them. In an array, the names are the indexes after
- * all splices.
+ * The parts are applied in this order. So a key that is unset and set moves to the end. In an array, the names are the
+ * indexes after all splices.
  */
 export interface AttributePatch {
   /** Only for an object. */
@@ -34,8 +35,6 @@ export interface AttributePatch {
   readonly in?: Readonly<Record<string, AttributePatch>>
 }
 
-export const MAX_PATCH_NESTING = 3
-
 /** Maximum number of names, values and splices in a patch. */
 const MAX_PATCH_VALUES = 3 * MAX_PLAIN_VALUES
 
@@ -46,26 +45,21 @@ type Container = Record<string, unknown>
 
 /** True if `value` is a valid patch within the size limits. Never throws. */
 export function isAttributePatch(value: unknown): value is AttributePatch {
-  return isPatchLevel(value, MAX_PATCH_NESTING, { values: MAX_PATCH_VALUES })
+  return isPatchLevel(value, MAX_PLAIN_DEPTH - 1, { values: MAX_PATCH_VALUES })
 }
 
-function isPatchLevel(value: unknown, nesting: number, budget: Budget): boolean {
+/** `depth` is how deep the values inside may be nested. */
+function isPatchLevel(value: unknown, depth: number, budget: Budget): boolean {
   if (!isObject(value)) return false
   const { unset = [], splice = [], set = {}, in: inside = {} } = value
   if (!Array.isArray(unset) || !isObject(set) || !isObject(inside)) return false
   if (!Array.isArray(splice)) return false
-  const seen = new Set<string>()
-  const names: unknown[] = [...unset, ...keysOf(set), ...keysOf(inside)]
-  budget.values -= names.length + splice.length
+  budget.values -= unset.length + splice.length + keysOf(set).length + keysOf(inside).length
   if (budget.values < 0) return false
   for (const one of splice) if (!isSplice(one)) return false
-  for (const name of names) {
-    if (typeof name !== 'string' || !isPlainKey(name) || seen.has(name)) return false
-    seen.add(name)
-  }
-  const depth = MAX_PLAIN_DEPTH - 1 - (MAX_PATCH_NESTING - nesting)
-  for (const key of keysOf(set)) if (plainProblem(set[key], depth, budget) !== undefined) return false
-  for (const key of keysOf(inside)) if (nesting <= 0 || !isPatchLevel(inside[key], nesting - 1, budget)) return false
+  for (const name of unset) if (typeof name !== 'string') return false
+  for (const key of keysOf(set)) if (!isPlain(set[key], depth, budget)) return false
+  for (const key of keysOf(inside)) if (depth <= 0 || !isPatchLevel(inside[key], depth - 1, budget)) return false
   return true
 }
 
@@ -107,7 +101,7 @@ export function applyPatch(target: Container, patch: unknown): boolean {
   const after = afterPatch(target, patch)
   if (after === undefined) return false
   for (const key of patch.unset ?? []) delete target[key]
-  Object.assign(target, after)
+  for (const key of keysOf(after)) setOwn(target, key, after[key])
   return true
 }
 
@@ -116,11 +110,12 @@ export function afterPatch(before: unknown, patch: AttributePatch): Container | 
   const after = reshaped(before, patch)
   if (after === undefined) return undefined
   const set: Readonly<PlainObject> = patch.set ?? {}
-  for (const key of keysOf(set)) after[key] = copyPlain(set[key])
+  for (const key of keysOf(set)) setOwn(after, key, copyPlain(set[key]))
   for (const [key, inner] of Object.entries(patch.in ?? {})) {
     if (inner === undefined) continue
-    after[key] = afterPatch(hasOwn(after, key) ? after[key] : undefined, inner)
-    if (after[key] === undefined) return undefined
+    const part = afterPatch(getOwn(after, key), inner)
+    if (part === undefined) return undefined
+    setOwn(after, key, part)
   }
   return after
 }

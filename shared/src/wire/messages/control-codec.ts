@@ -14,27 +14,27 @@ export type { Decoded }
 
 /**
  * Throws BAD_ARGUMENT or TOO_LARGE if `value` cannot be sent. A string that was cut in the middle of an emoji can be
- * sent: the lone surrogate becomes U+FFFD.
+ * sent: the lone surrogate becomes U+FFFD, except in a key.
  */
 export function encodeControl(value: unknown, limits: ControlLimits = CONTROL_LIMITS): Uint8Array {
   let bytes: Uint8Array
   try {
     bytes = pack(value)
   } catch (error) {
-    throw unsendable(value, `${error}`.slice(0, 120))
+    throw unsendable(value, limits, `${error}`.slice(0, 120))
   }
   const refusal = check(bytes, limits)
   if (refusal === undefined) return bytes
   if (refusal.code === 'TOO_LARGE')
     throw new NetError('TOO_LARGE', `the message is too large: ${refusal.problem}.`, 'Send less, or in parts.')
-  throw unsendable(value, refusal.problem)
+  throw unsendable(value, limits, refusal.problem)
 }
 
-function unsendable(value: unknown, problem: string): NetError {
+function unsendable(value: unknown, limits: ControlLimits, problem: string): NetError {
   if (!FULL_TEXTS) return usageError('BAD_ARGUMENT', 'a value of the message', false)
-  const found = findUnserializable(value)
+  const found = findUnserializable(value, { maxValues: limits.maxElements })
   if (found !== undefined) {
-    const place = found.place.replace(/^\./, '') || 'the message'
+    const place = found.place || 'the message'
     return new NetError('BAD_ARGUMENT', `${place} ${found.problem}, which cannot be sent.`, found.remedy)
   }
   return new NetError(

@@ -4,8 +4,8 @@
  */
 import type { Plain } from '../../game/inferred-types.ts'
 import { hasOwn } from '../../platform/has-own.ts'
-import { type AttributePatch, MAX_PATCH_NESTING, type Splice } from './attribute-patch.ts'
-import { copyPlain, equalPlain, isObject, keysOf, MAX_PLAIN_DEPTH } from './plain-data.ts'
+import type { AttributePatch, Splice } from './attribute-patch.ts'
+import { copyPlain, equalPlain, isObject, keysOf, setOwn } from './plain-data.ts'
 
 type Values = Readonly<Record<string, unknown>>
 type List = readonly unknown[]
@@ -24,24 +24,20 @@ interface Style {
   readonly followsObjects: boolean
   /** True if the keys of an object must be in the same order after the patch. */
   readonly keepsOrder: boolean
-  isEqual(a: unknown, b: unknown): boolean
   /** Whether a list is better sent whole. `added` counts the items that the patch sets. */
   prefersWhole(length: number, added: number, splices: number): boolean
 }
 
 const OF_ATTRIBUTES: Style = {
   followsObjects: true,
-  keepsOrder: false,
-  isEqual: equalPlain,
+  keepsOrder: true,
   prefersWhole: (length, added, splices) => added + splices > Math.max(1, length / 2) || length === 0,
 }
-const OF_VIEWS: Style = { ...OF_ATTRIBUTES, followsObjects: false, prefersWhole: (length, added) => added === length }
-const OF_STATES: Style = { ...OF_VIEWS, keepsOrder: true, isEqual: equalInOrder }
-/** With more levels, a patch would be nested too deeply for a control message. */
-const MAX_STATE_NESTING = 6
+const OF_STATES: Style = { followsObjects: false, keepsOrder: true, prefersWhole: (length, added) => added === length }
+const OF_VIEWS: Style = { ...OF_STATES, keepsOrder: false }
 
-function equalInOrder(a: unknown, b: unknown): boolean {
-  return a === b || (equalPlain(a, b) && JSON.stringify(a) === JSON.stringify(b))
+function isEqual(a: unknown, b: unknown, { keepsOrder }: Style): boolean {
+  return a === b || (equalPlain(a, b) && (!keepsOrder || JSON.stringify(a) === JSON.stringify(b)))
 }
 
 class PatchBuilder {
@@ -50,13 +46,12 @@ class PatchBuilder {
   readonly set: Record<string, Plain> = {}
   readonly inside: Record<string, AttributePatch> = {}
 
-  /** `nesting` is how many levels of `in` may still follow. */
-  compare(key: string | number, was: unknown, now: unknown, nesting: number, style: Style): void {
+  compare(key: string | number, was: unknown, now: unknown, style: Style, hasMoved = false): void {
     if (was === now) return
-    const patch = nesting > 0 ? diffInside(was, now, nesting - 1, style) : 'whole'
+    const patch = hasMoved ? 'whole' : diffInside(was, now, style)
     if (patch === 'whole') {
-      if (was === undefined || !style.isEqual(was, now)) this.set[key] = copyPlain(now)
-    } else if (patch !== undefined) this.inside[key] = patch
+      if (was === undefined || !isEqual(was, now, style)) setOwn(this.set, key, copyPlain(now))
+    } else if (patch !== undefined) setOwn(this.inside, key, patch)
   }
 
   /** Undefined if it changes nothing. */
@@ -72,43 +67,45 @@ class PatchBuilder {
   }
 }
 
-/** Returns the patch that turns `before` into `after`, or undefined if they are equal. Both must be plain data. */
+/**
+ * Returns the patch that turns `before` into `after`, or undefined if they are equal. Both must be plain data. The patch
+ * keeps the order of keys, on which the rules may depend: it unsets and sets a key that has moved.
+ */
 export function diffAttributes(before: Values, after: Values): AttributePatch | undefined {
-  return diffObject(before, after, MAX_PATCH_NESTING, OF_ATTRIBUTES)
+  return diffObject(before, after, OF_ATTRIBUTES)
 }
 
-/** Like `diffAttributes`. The patch depends only on the values, so it reveals nothing of how they were computed. */
+/** The patch depends only on the values, not on the order of keys, so it reveals nothing of how they were computed. */
 export function diffViews(before: Values, after: Values, shared?: SharedDifferences): AttributePatch | undefined {
-  return diffObject(before, after, MAX_PLAIN_DEPTH, { ...OF_VIEWS, shared })
+  return diffObject(before, after, { ...OF_VIEWS, shared })
 }
 
-/** Like `diffAttributes`. The patch keeps the order of keys, on which the rules may depend: it unsets and sets a key that has moved. */
+/** Like `diffAttributes`. The patch is for copies of the room, which need not recognize a moved object. */
 export function diffStates(before: Values, after: Values): AttributePatch | undefined {
-  return diffObject(before, after, MAX_STATE_NESTING, OF_STATES)
+  return diffObject(before, after, OF_STATES)
 }
 
-function diffInside(was: unknown, now: unknown, nesting: number, style: Style): Difference {
+function diffInside(was: unknown, now: unknown, style: Style): Difference {
   const { shared } = style
-  if (shared === undefined || typeof now !== 'object' || !Object.isFrozen(now))
-    return diffParts(was, now, nesting, style)
+  if (shared === undefined || typeof now !== 'object' || !Object.isFrozen(now)) return diffParts(was, now, style)
   const known = shared.get(now)
   if (known !== undefined && known.was === was) return known.difference
-  const difference = diffParts(was, now, nesting, style)
+  const difference = diffParts(was, now, style)
   shared.set(now, { was, difference })
   return difference
 }
 
-function diffParts(was: unknown, now: unknown, nesting: number, style: Style): Difference {
-  if (isObject(was) && isObject(now)) return diffObject(was, now, nesting, style)
-  return Array.isArray(was) && Array.isArray(now) ? diffList([...was], [...now], nesting, style) : 'whole'
+function diffParts(was: unknown, now: unknown, style: Style): Difference {
+  if (isObject(was) && isObject(now)) return diffObject(was, now, style)
+  return Array.isArray(was) && Array.isArray(now) ? diffList([...was], [...now], style) : 'whole'
 }
 
-function diffObject(before: Values, after: Values, nesting: number, style: Style): AttributePatch | undefined {
+function diffObject(before: Values, after: Values, style: Style): AttributePatch | undefined {
   const built = new PatchBuilder()
   const [oldKeys, keys] = [keysOf(before), keysOf(after)]
   const moved = style.keepsOrder ? movedKeys(oldKeys, keys) : undefined
   for (const key of keys)
-    built.compare(key, hasOwn(before, key) && !moved?.has(key) ? before[key] : undefined, after[key], nesting, style)
+    built.compare(key, hasOwn(before, key) && !moved?.has(key) ? before[key] : undefined, after[key], style)
   built.unset = oldKeys.filter((key) => !hasOwn(after, key) || after[key] === undefined || moved?.has(key))
   return built.patch
 }
@@ -130,12 +127,12 @@ function isIndex(key: string): boolean {
 }
 
 /** Pass copies of frozen arrays, which are slow to read. */
-function diffList(before: List, after: List, nesting: number, style: Style): Difference {
+function diffList(before: List, after: List, style: Style): Difference {
   const built = new PatchBuilder()
   let [from, at] = [0, 0]
   while (from < before.length || at < after.length) {
     const isInBoth = from < before.length && at < after.length
-    if (isInBoth && (before[from] === after[at] || style.isEqual(before[from], after[at]))) {
+    if (isInBoth && isEqual(before[from], after[at], style)) {
       from++
       at++
       continue
@@ -149,7 +146,7 @@ function diffList(before: List, after: List, nesting: number, style: Style): Dif
     }
     // A moved object is sent whole, so that a client recognizes it.
     const hasMoved = style.followsObjects && typeof after[at] === 'object' && before.includes(after[at])
-    built.compare(at, before[from++], after[at], hasMoved ? 0 : nesting, style)
+    built.compare(at, before[from++], after[at], style, hasMoved)
     at++
   }
   return style.prefersWhole(after.length, Object.keys(built.set).length, built.splice.length) ? 'whole' : built.patch

@@ -3,18 +3,32 @@
  * strings, bytes, arrays and objects can be sent. A Map or an object of a class arrives as a plain object.
  */
 import { FULL_TEXTS } from '#texts'
-import { type Budget, fieldsOf, isObject, isPlainKey, MAX_KEY_LENGTH, MAX_PLAIN_VALUES } from './plain-data.ts'
+import { MAX_CONTROL_DEPTH } from './msgpack-validator.ts'
+import { fieldsOf, isObject, keyLength, MAX_PLAIN_VALUES, utf8Length } from './plain-data.ts'
+import { isWellFormed } from './well-formed-unicode.ts'
 
 export interface Unserializable {
-  /** Where the unsendable part is, such as `.friends[2].joined`. Empty: the value itself. */
+  /** Where the unsendable part is, such as `friends[2].joined`. Empty: the value itself. */
   readonly place: string
   /** Such as `is a Date`. */
   readonly problem: string
   readonly remedy: string
 }
 
-/** Real data is never nested this deeply. A value that contains itself is. */
-const MAX_DEPTH = 100
+export interface DataRules {
+  /** Returns the properties of an object, or undefined if such an object is refused. */
+  readonly fields: typeof fieldsOf
+  readonly maxDepth: number
+  readonly maxValues: number
+  /** Also for keys. */
+  readonly maxStringBytes: number
+  /** The remedy for too many values. */
+  readonly shorten: string
+}
+
+/** An error shows no more of a path, and of one key in it. */
+const MAX_SHOWN_STEPS = 16
+const MAX_SHOWN_KEY = 40
 
 const SIMPLE_PLACE = /^[A-Za-z_$][\w$]*$/
 
@@ -37,70 +51,101 @@ export function isSerializable(value: unknown, depth = 0): boolean {
   if (typeof value !== 'object')
     return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
   if (value === null || value instanceof Uint8Array) return true
-  if (depth > MAX_DEPTH) return false
+  if (depth > MAX_CONTROL_DEPTH) return false
   if (Array.isArray(value)) {
     for (let i = 0; i < value.length; i++) if (!isSerializable(value[i], depth + 1)) return false
     return true
   }
   if (!isObject(value)) return false
-  for (const key in value) if (value[key] !== undefined && !isSerializable(value[key], depth + 1)) return false
+  for (const key in value)
+    if (value[key] !== undefined && !(isWellFormed(key) && isSerializable(value[key], depth + 1))) return false
   return true
 }
 
-/** Copies `value`, with a plain object for each Map and each object of a class. Throws if it cannot be sent. */
+/** Copies `value` for the encoder, with a Map for each object. Throws if it cannot be sent. */
 export function plainCopy(value: unknown, depth = 0): unknown {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) {
     if (isSerializable(value)) return value
-  } else if (depth <= MAX_DEPTH) {
+  } else if (depth <= MAX_CONTROL_DEPTH) {
     if (Array.isArray(value)) return Array.from(value, (item: unknown) => plainCopy(item, depth + 1))
     const fields = fieldsOf(value)
     if (fields !== undefined) {
       const entries = Object.entries(fields).filter((entry) => entry[1] !== undefined)
-      return Object.fromEntries(entries.map(([key, item]) => [key, plainCopy(item, depth + 1)]))
+      return new Map(entries.map(([key, item]) => [isWellFormed(key) ? key : utf16Of(key), plainCopy(item, depth + 1)]))
     }
   }
   throw new TypeError('it cannot be sent, or contains itself')
 }
 
-/**
- * Returns the first part of `value` that cannot be sent. Undefined also if the value is too large, or contains itself.
- * `fields` returns the properties of an object, or undefined if such an object cannot be sent.
- */
-export function findUnserializable(
-  value: unknown,
-  fields: typeof fieldsOf = fieldsOf,
-  budget: Budget = { values: MAX_PLAIN_VALUES },
-  depth = 0,
-): Unserializable | undefined {
-  if (--budget.values < 0 || depth > MAX_DEPTH) return undefined
-  if (typeof value === 'number')
-    return Number.isFinite(value) ? undefined : { place: '', problem: `is ${value}`, remedy: 'Use a finite number.' }
-  if (value === null || typeof value === 'string' || typeof value === 'boolean') return undefined
-  if (value instanceof Uint8Array && fields === fieldsOf) return undefined
-  if (Array.isArray(value)) {
-    // An index loop also visits holes in the array, which are undefined.
-    for (let i = 0; i < value.length; i++) {
-      const found = findUnserializable(value[i], fields, budget, depth + 1)
-      if (found !== undefined) return { ...found, place: `[${i}]${found.place}` }
+/** UTF-8 has no form for half of an emoji, and replacing that half could merge two keys. */
+function utf16Of(key: string): Uint8Array {
+  return new Uint8Array(2 * key.length).map((_, at) => key.charCodeAt(at >> 1) >> (at % 2 ? 0 : 8))
+}
+
+/** Returns the first part of `value` that breaks the rules. By default, they are those of a control message. */
+export function findUnserializable(value: unknown, rules: Partial<DataRules> = {}): Unserializable | undefined {
+  const {
+    fields = fieldsOf,
+    maxDepth = MAX_CONTROL_DEPTH,
+    maxValues = MAX_PLAIN_VALUES,
+    maxStringBytes = Number.POSITIVE_INFINITY,
+    shorten = 'Use fewer.',
+  } = rules
+  const path: (string | number)[] = []
+  let count = 0
+  /** The innermost part with more than half of the allowed values. */
+  let largest: string | undefined
+  const here = (problem: string, remedy: string): Unserializable => ({ place: placeOf(path), problem, remedy })
+  const tooLong = (what: string) => here(`is a ${what} of more than ${maxStringBytes} bytes`, 'Shorten it.')
+
+  function inPart(part: unknown): Unserializable | undefined {
+    if (typeof part === 'number') return Number.isFinite(part) ? undefined : here(`is ${part}`, 'Use a finite number.')
+    if (typeof part === 'string') return exceeds(part, utf8Length, maxStringBytes) ? tooLong('string') : undefined
+    if (part === null || typeof part === 'boolean') return undefined
+    if (part instanceof Uint8Array && fields === fieldsOf) return undefined
+    // Lists and tables have this property.
+    const isView = typeof part === 'object' && !isObject(part) && 'notPlain' in part
+    const inner = Array.isArray(part) ? part : isView ? undefined : fields(part)
+    if (inner === undefined) return { place: placeOf(path), ...describe(part) }
+    if (path.length >= maxDepth)
+      return here(`is nested more than ${maxDepth} levels deep`, 'Nest it less, and let no object contain itself.')
+    // `entries` also visits the holes of an array, which are undefined.
+    for (const [step, item] of Array.isArray(inner) ? inner.entries() : Object.entries(inner)) {
+      if (typeof step === 'string' && item === undefined) continue
+      const countBefore = count
+      path.push(step)
+      if (typeof step === 'string' && exceeds(step, keyLength, maxStringBytes)) return tooLong('key')
+      const found = ++count < maxValues ? inPart(item) : tooMany
+      if (count - countBefore > maxValues / 2) largest ??= placeOf(path)
+      if (found !== undefined && found !== tooMany) return found
+      reachedAt ??= found && placeOf(path)
+      path.pop()
+      if (found !== undefined) return found
     }
     return undefined
   }
-  // Lists and tables have this property.
-  const properties = typeof value === 'object' && 'notPlain' in value ? undefined : fields(value)
-  if (properties === undefined) return { place: '', ...describe(value) }
-  for (const [key, inner] of Object.entries(properties)) {
-    if (inner === undefined) continue
-    const place = SIMPLE_PLACE.test(key) ? `.${key}` : `["${key.slice(0, 20)}"]`
-    if (!isPlainKey(key))
-      return {
-        place,
-        problem: `has a name that is reserved or has over ${MAX_KEY_LENGTH} characters`,
-        remedy: 'Use another name.',
-      }
-    const found = findUnserializable(inner, fields, budget, depth + 1)
-    if (found !== undefined) return { ...found, place: place + found.place }
-  }
-  return undefined
+
+  const tooMany: Unserializable = { place: '', problem: `has more than ${maxValues} values`, remedy: shorten }
+  let reachedAt: string | undefined
+  const found = inPart(value)
+  if (found !== tooMany) return found
+  const where = largest === undefined ? `the first extra one at ${reachedAt}` : `most of them in ${largest}`
+  return { ...found, problem: `${found.problem}, ${where}` }
+}
+
+/** Takes no more time than `maxBytes` allows. */
+function exceeds(text: string, bytesOf: (text: string) => number, maxBytes: number): boolean {
+  return 3 * text.length > maxBytes && (text.length > maxBytes || bytesOf(text) > maxBytes)
+}
+
+/** A path as an author would write it, such as `friends[2].joined`. */
+export function placeOf(path: readonly (string | number)[]): string {
+  const steps = path.slice(0, MAX_SHOWN_STEPS).map((step) => {
+    if (typeof step === 'number') return `[${step}]`
+    if (step.length > MAX_SHOWN_KEY) return `[${JSON.stringify(`${step.slice(0, MAX_SHOWN_KEY)}…`)}]`
+    return SIMPLE_PLACE.test(step) ? `.${step}` : `[${JSON.stringify(step)}]`
+  })
+  return `${steps.join('').replace(/^\./, '')}${path.length > MAX_SHOWN_STEPS ? '…' : ''}`
 }
 
 function describe(value: unknown): Pick<Unserializable, 'problem' | 'remedy'> {

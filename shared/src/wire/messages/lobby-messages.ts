@@ -3,10 +3,11 @@
  * instead of a hello. Requests carry a number `q`, which the answer repeats.
  */
 import { MAX_BUILD_NAME } from '../../game/version.ts'
+import { plainProblem } from './assert-plain.ts'
 import { encodeControl } from './control-codec.ts'
 import { accept, given, isText, isWhole, type Parsed, refuse, refuseType } from './message-checks.ts'
 import { isRoomId } from './parse-control.ts'
-import { isObject, isPlainKey, MAX_PLAIN_DEPTH, plainProblem } from './plain-data.ts'
+import { isObject, MAX_PLAIN_DEPTH } from './plain-data.ts'
 
 /** Attributes that the room list shows and filters: strings, numbers and booleans, without nesting. */
 export type LobbyAttributes = Readonly<Record<string, string | number | boolean>>
@@ -231,6 +232,7 @@ export const MAX_BOARD_ENTRIES = 100
 const MAX_LOBBY_NAME = 32
 export const MAX_LOBBY_TEXT = 300
 const MAX_FILTER_ATTRIBUTES = 16
+const MAX_NAME_LENGTH = 128
 const MAX_VALUE_LENGTH = 64
 const MAX_OPTIONS_VALUES = 2_000
 const MAX_OPTIONS_BYTES = 8_192
@@ -242,7 +244,10 @@ const CHANNEL = /^[A-Za-z0-9:_-]{1,64}$/
 export function isLobbyAttributes(value: unknown): value is LobbyAttributes {
   if (!isObject(value)) return false
   const entries = Object.entries(value)
-  return entries.length <= MAX_FILTER_ATTRIBUTES && entries.every(([key, entry]) => isPlainKey(key) && isFlat(entry))
+  return (
+    entries.length <= MAX_FILTER_ATTRIBUTES &&
+    entries.every(([key, entry]) => key.length <= MAX_NAME_LENGTH && isFlat(entry))
+  )
 }
 
 export function isLobbyRoomState(value: unknown): value is LobbyRoomState {
@@ -372,7 +377,7 @@ function parseCreate(
   if (options === undefined) return accept(request)
   if (!isObject(options)) return refuse('create.options must be a plain object')
   // The server keeps them one level deeper, beside the attributes.
-  const problem = plainProblem(options, MAX_PLAIN_DEPTH - 1, { values: MAX_OPTIONS_VALUES })
+  const problem = plainProblem(options, { maxDepth: MAX_PLAIN_DEPTH - 1, maxValues: MAX_OPTIONS_VALUES })
   if (problem === undefined && fitsOptions(options)) return accept({ ...request, options })
   return refuse(
     `create.options ${problem ?? 'is too large'}. Give plain data of up to ${MAX_OPTIONS_VALUES} values and ${MAX_OPTIONS_BYTES} bytes`,

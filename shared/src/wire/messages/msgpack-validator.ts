@@ -1,10 +1,10 @@
 /**
  * Checks msgpack bytes from the network before a decoder reads them. Allowed are nil, booleans, finite floats, integers
- * of up to 53 bits, UTF-8 strings, binary, arrays, and maps with safe string keys. The check does not recurse, and
+ * of up to 53 bits, UTF-8 strings, binary, arrays, and maps whose keys are strings or binary. The check does not recurse, and
  * takes time proportional to the number of bytes.
  */
 import type { NetErrorCode } from '../../errors/error.ts'
-import { FORBIDDEN_KEYS } from './plain-data.ts'
+import { MAX_PLAIN_DEPTH, MAX_STRING_BYTES } from './plain-data.ts'
 
 export interface ControlLimits {
   readonly maxBytes: number
@@ -16,9 +16,12 @@ export interface ControlLimits {
   readonly maxStringBytes: number
 }
 
+/** A patch takes two levels for each level of its data. The rest is for the message around it. */
+export const MAX_CONTROL_DEPTH = 2 * MAX_PLAIN_DEPTH + 16
+
 export const CONTROL_LIMITS: ControlLimits = {
   maxBytes: 16_384,
-  maxDepth: 16,
+  maxDepth: MAX_CONTROL_DEPTH,
   maxElements: 4_096,
   maxStringBytes: 8_192,
 }
@@ -26,9 +29,9 @@ export const CONTROL_LIMITS: ControlLimits = {
 /** Limits for messages from a server. They are higher, because a welcome can list many players. */
 export const SERVER_CONTROL_LIMITS: ControlLimits = {
   maxBytes: 262_144,
-  maxDepth: 16,
+  maxDepth: MAX_CONTROL_DEPTH,
   maxElements: 65_536,
-  maxStringBytes: 16_384,
+  maxStringBytes: MAX_STRING_BYTES,
 }
 
 export interface Refusal {
@@ -37,19 +40,24 @@ export interface Refusal {
   readonly problem: string
 }
 
-type OnBom = (bytes: Uint8Array, at: number) => void
+/** Gets what msgpackr would not decode faithfully. */
+export interface Observer {
+  /** `at` is the position of a checked string that starts with a byte order mark. */
+  onBom(bytes: Uint8Array, at: number): void
+  /** A key ends with `__proto__`, or is binary. */
+  onOddKey(): void
+}
 
 export type Decoded = { readonly ok: true; readonly value: unknown } | Refusal
 
 /**
  * Checks that the bytes are exactly one value within the limits. Returns the reason if not, otherwise undefined. If a
  * string contains half of an emoji, this replaces it by U+FFFD in `bytes`, which has the same length.
- * `onBom` gets the position of each string that starts with a byte order mark, after that string's check.
  */
-export function validateMsgpack(bytes: Uint8Array, limits: ControlLimits, onBom?: OnBom): Refusal | undefined {
+export function validateMsgpack(bytes: Uint8Array, limits: ControlLimits, observer?: Observer): Refusal | undefined {
   if (bytes.length > limits.maxBytes)
     return refuse('TOO_LARGE', `it has ${bytes.length} bytes, but at most ${limits.maxBytes} are allowed`)
-  return new MsgpackValidator(bytes, limits, onBom).run()
+  return new MsgpackValidator(bytes, limits, observer).run()
 }
 
 function refuse(code: NetErrorCode, problem: string): Refusal {
@@ -64,18 +72,15 @@ class MsgpackValidator {
   #refusal: Refusal | undefined
   readonly #bytes: Uint8Array
   readonly #limits: ControlLimits
-  readonly #onBom: OnBom | undefined
+  readonly #observer: Observer | undefined
   /** For each depth, the number of items that are still to come. Depth 0 is the message itself. */
-  readonly #pending: Int32Array
-  readonly #isMap: Uint8Array
+  readonly #pending = [1]
+  readonly #isMap = [false]
 
-  constructor(bytes: Uint8Array, limits: ControlLimits, onBom: OnBom | undefined) {
-    this.#onBom = onBom
+  constructor(bytes: Uint8Array, limits: ControlLimits, observer: Observer | undefined) {
+    this.#observer = observer
     this.#bytes = bytes
     this.#limits = limits
-    this.#pending = new Int32Array(limits.maxDepth + 1)
-    this.#isMap = new Uint8Array(limits.maxDepth + 1)
-    this.#pending[0] = 1
   }
 
   run(): Refusal | undefined {
@@ -90,7 +95,7 @@ class MsgpackValidator {
       if (++this.#elements > this.#limits.maxElements)
         return refuse('TOO_LARGE', `it has more than ${this.#limits.maxElements} elements`)
       this.#itemAt = this.#at
-      if (this.#isMap[this.#depth] === 1 && left % 2 === 0) this.#key()
+      if (this.#isMap[this.#depth] && left % 2 === 0) this.#key()
       else this.#item()
     }
     if (this.#refusal === undefined && this.#at !== this.#bytes.length) {
@@ -153,22 +158,21 @@ class MsgpackValidator {
   }
 
   #key(): void {
-    const token = this.#number(1)
-    let length = -1
-    if (token >= 0xa0 && token <= 0xbf) length = token & 31
-    else if (token === 0xd9) length = this.#number(1)
-    else if (token === 0xda) length = this.#number(2)
-    else if (token === 0xdb) length = this.#number(4)
-    if (length < 0) return this.#fail('MALFORMED', 'a map key is not a string')
-    const start = this.#at
-    this.#text(length)
-    if (this.#refusal !== undefined) return
-    // Each text has only one valid UTF-8 form, so it is enough to compare bytes.
-    for (const name of FORBIDDEN_KEYS) {
-      let same = length === name.length
-      for (let i = 0; same && i < length; i++) same = this.#bytes[start + i] === name.charCodeAt(i)
-      if (same) this.#fail('MALFORMED', `the map key ${name} is not allowed`)
-    }
+    const token = this.#bytes[this.#at] ?? 0
+    const isBinary = token >= 0xc4 && token <= 0xc6
+    if (!isBinary && !(token >= 0xa0 && token <= 0xbf) && !(token >= 0xd9 && token <= 0xdb))
+      return this.#fail('MALFORMED', 'a map key is not a string')
+    this.#item()
+    // The last byte of the header is the lowest of the length.
+    if (isBinary && (this.#bytes[this.#itemAt + 2 ** (token - 0xc4)] ?? 0) % 2 === 1)
+      return this.#fail('MALFORMED', 'a map key is not UTF-16')
+    if (isBinary || this.#endsWith('__proto__')) this.#observer?.onOddKey()
+  }
+
+  #endsWith(ascii: string): boolean {
+    const start = this.#at - ascii.length
+    for (let i = 0; i < ascii.length; i++) if (this.#bytes[start + i] !== ascii.charCodeAt(i)) return false
+    return true
   }
 
   #enter(count: number, map: boolean): void {
@@ -182,7 +186,7 @@ class MsgpackValidator {
       return this.#fail('TOO_LARGE', `it is nested deeper than ${this.#limits.maxDepth}`)
     this.#depth++
     this.#pending[this.#depth] = items
-    this.#isMap[this.#depth] = map ? 1 : 0
+    this.#isMap[this.#depth] = map
   }
 
   #binary(length: number): void {
@@ -201,7 +205,7 @@ class MsgpackValidator {
     const bytes = this.#bytes
     if (!repairUtf8(bytes, start, this.#at)) return this.#fail('MALFORMED', 'a string is not UTF-8')
     if (length > 0 && bytes[start] === 0xef && bytes[start + 1] === 0xbb && bytes[start + 2] === 0xbf)
-      this.#onBom?.(bytes, this.#itemAt)
+      this.#observer?.onBom(bytes, this.#itemAt)
   }
 
   /** A number is NaN or infinite if all bits of `exponent` are set in its first two bytes. */

@@ -5,9 +5,12 @@ import { type ControlLimits, type Decoded, type Refusal, validateMsgpack } from 
 
 // Keep the record extension of msgpackr off. It needs `new Function`, which a strict Content Security Policy forbids,
 // and lets a peer define structures that stay in memory after its message.
-const packOptions = { useRecords: false, variableMapSize: true, skipValues: [undefined] }
+const packOptions = { useRecords: false, variableMapSize: true, skipValues: [undefined], useToJSON: false }
 const packr = new Packr(packOptions)
-const unpackr = new Unpackr({ useRecords: false, mapsAsObjects: true, int64AsType: 'number', copyBuffers: true })
+const unpackOptions = { useRecords: false, int64AsType: 'number', copyBuffers: true } as const
+const unpackr = new Unpackr({ ...unpackOptions, mapsAsObjects: true })
+/** For messages with odd keys. In an object, msgpackr renames `__proto__`, and refuses a binary key. */
+const mapUnpackr = new Unpackr({ ...unpackOptions, mapsAsObjects: false })
 /** Short messages are read from here, because a new buffer and its DataView for each would be slow. */
 const scratch = new Uint8Array(2048)
 
@@ -32,6 +35,21 @@ function keepBom(bytes: Uint8Array, at: number): void {
   bytes[digit] = (bytes[digit] ?? 0) - 1
 }
 
+function withObjects(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withObjects)
+  if (!(value instanceof Map)) return value
+  return Object.fromEntries([...value].map(([key, item]) => [keyOf(key), withObjects(item)]))
+}
+
+/** A binary key is UTF-16, with the high byte first. */
+function keyOf(key: string | Uint8Array): string {
+  if (typeof key === 'string') return key
+  const units = new DataView(key.buffer, key.byteOffset, key.length)
+  let text = ''
+  for (let at = 0; at < key.length; at += 2) text += String.fromCharCode(units.getUint16(at))
+  return text
+}
+
 /** Encodes plain data. For any other value it throws, or returns bytes that `check` refuses. */
 export function pack(value: unknown): Uint8Array {
   return new Uint8Array(packr.pack(isSerializable(value) ? value : plainCopy(value)))
@@ -47,11 +65,13 @@ export function unpack(bytes: Uint8Array, limits: ControlLimits): Decoded {
   // Work on a copy, because the scan mends strings, and msgpackr attaches a DataView to the bytes that it reads.
   const copy = bytes.length > scratch.length ? new Uint8Array(bytes.length) : scratch
   copy.set(bytes)
-  const refusal = validateMsgpack(copy.subarray(0, bytes.length), limits, keepBom)
+  let hasOddKey = false
+  const onOddKey = () => (hasOddKey = true)
+  const refusal = validateMsgpack(copy.subarray(0, bytes.length), limits, { onBom: keepBom, onOddKey })
   if (refusal !== undefined) return refusal
   try {
-    const value: unknown = unpackr.unpack(copy, { end: bytes.length })
-    return { ok: true, value }
+    const value: unknown = (hasOddKey ? mapUnpackr : unpackr).unpack(copy, { end: bytes.length })
+    return { ok: true, value: hasOddKey ? withObjects(value) : value }
   } catch (error) {
     return { ok: false, code: 'MALFORMED', problem: String(error).slice(0, 120) }
   }

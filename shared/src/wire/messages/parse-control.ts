@@ -9,6 +9,7 @@ import { MAX_BUILD_NAME } from '../../game/version.ts'
 import { isErrorCode } from '../../link/close-codes.ts'
 import { hasOwn } from '../../platform/has-own.ts'
 import { PRIOR_ENTRY_BYTES } from '../snapshots/learned-prior.ts'
+import { plainProblem } from './assert-plain.ts'
 import { isAttributePatch } from './attribute-patch.ts'
 import type {
   ByeMessage,
@@ -37,7 +38,7 @@ import {
   text,
   whole,
 } from './message-checks.ts'
-import { isObject, isPlainObject, plainProblem } from './plain-data.ts'
+import { isObject, isPlainObject } from './plain-data.ts'
 import { isEpochTriple } from './room-epoch.ts'
 
 export const MAX_SPECTATOR_DELAY_MS = 120_000

@@ -1,29 +1,57 @@
 /**
  * Checks, copies and compares plain data: null, booleans, finite numbers, strings, arrays and plain objects. Attributes
- * and options consist of it. Properties that are undefined count as absent.
+ * and options consist of it. Any string is a key, so read with `getOwn` and write with `setOwn`. Properties that are undefined count as absent.
  */
 
-import { FULL_TEXTS } from '#texts'
 import type { Plain } from '../../game/inferred-types.ts'
 import { hasOwn } from '../../platform/has-own.ts'
-import { wellFormed } from './well-formed-unicode.ts'
+import { isWellFormed, wellFormed } from './well-formed-unicode.ts'
 
 export type PlainObject = { [key: string]: Plain }
 
-/**
- * How deep arrays and objects can be nested, counting the outermost. This must be less than `CONTROL_LIMITS.maxDepth`,
- * because control messages contain such data.
- */
-export const MAX_PLAIN_DEPTH = 8
+/** How deep arrays and objects can be nested, counting the outermost. */
+export const MAX_PLAIN_DEPTH = 64
 /** Maximum number of values in one piece of plain data, counting the outermost. */
 export const MAX_PLAIN_VALUES = 4000
-export const MAX_KEY_LENGTH = 128
+/** Maximum size of a string or key that a server sends. */
+export const MAX_STRING_BYTES = 16_384
 
-/** Names that give access to an object's prototype. */
-export const FORBIDDEN_KEYS: readonly string[] = ['__proto__', 'constructor', 'prototype']
+/** How many bytes a string takes in UTF-8. */
+export function utf8Length(text: string): number {
+  let bytes = 0
+  for (let at = 0; at < text.length; at++) {
+    const code = text.codePointAt(at) ?? 0
+    bytes += code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x1_0000 ? 3 : 4
+    if (code > 0xffff) at++
+  }
+  return bytes
+}
 
+/** How many bytes a key takes, without its header. A key with half of an emoji is sent as UTF-16. */
+export function keyLength(key: string): number {
+  return isWellFormed(key) ? utf8Length(key) : 2 * key.length
+}
+
+/** How many bytes a key takes as msgpack. */
+export function packedKeyBytes(key: string): number {
+  const bytes = keyLength(key)
+  return bytes + (bytes < 32 && isWellFormed(key) ? 1 : bytes < 0x100 ? 2 : 3)
+}
+
+/** Only its size can make a string unfit as a key. Keep a key as it is: `wellFormed` would merge two keys. */
 export function isPlainKey(key: string): boolean {
-  return key.length <= MAX_KEY_LENGTH && !FORBIDDEN_KEYS.includes(key)
+  return 3 * key.length <= MAX_STRING_BYTES || keyLength(key) <= MAX_STRING_BYTES
+}
+
+/** Like `object[key]`, but never inherited, as `constructor` would be. */
+export function getOwn<Value>(object: Readonly<Record<string, Value>>, key: string): Value | undefined {
+  return hasOwn(object, key) ? object[key] : undefined
+}
+
+/** Like `object[key] = value`, which for the key `__proto__` would replace the prototype. */
+export function setOwn<Value>(object: Record<string, Value>, key: string | number, value: NoInfer<Value>): void {
+  if (key !== '__proto__') object[key] = value
+  else Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true })
 }
 
 /** True for objects made by `{}`, JSON or msgpack. Their content is not checked. */
@@ -53,53 +81,27 @@ export interface Budget {
   values: number
 }
 
-/**
- * Returns what is wrong with `value`, such as "is nested too deeply", or undefined. `depth` is how deep it may be
- * nested.
- */
-export function plainProblem(
+/** `depth` is how deep `value` may be nested. `plainProblem` says why the result is false. */
+export function isPlain(
   value: unknown,
   depth = MAX_PLAIN_DEPTH,
   budget: Budget = { values: MAX_PLAIN_VALUES },
-): string | undefined {
-  if (--budget.values < 0) return described(FULL_TEXTS && 'has too many values')
-  if (value === null || typeof value === 'boolean' || typeof value === 'string') return undefined
-  if (typeof value === 'number')
-    return Number.isFinite(value) ? undefined : described(FULL_TEXTS && `contains the number ${value}`)
-  if (!Array.isArray(value) && !isObject(value))
-    return described(FULL_TEXTS && 'contains something that is not plain data')
-  if (depth <= 0) return described(FULL_TEXTS && 'is nested too deeply')
-  if (Array.isArray(value)) {
-    // An index loop also visits holes in the array. They are undefined, and so refused.
-    for (let i = 0; i < value.length; i++) {
-      const problem = plainProblem(value[i], depth - 1, budget)
-      if (problem !== undefined) return problem
-    }
-    return undefined
-  }
-  for (const key of keysOf(value)) {
-    if (!isPlainKey(key))
-      return described(
-        FULL_TEXTS && `has the key "${key.slice(0, 20)}", which is reserved or has over ${MAX_KEY_LENGTH} characters`,
-      )
-    const problem = plainProblem(value[key], depth - 1, budget)
-    if (problem !== undefined) return problem
-  }
-  return undefined
-}
-
-/** Production pages have one text for all problems. */
-function described(problem: string | false): string {
-  return problem || 'is not valid'
+): value is Plain {
+  if (--budget.values < 0) return false
+  if (value === null || typeof value === 'boolean' || typeof value === 'string' || Number.isFinite(value)) return true
+  if (depth <= 0) return false
+  if (isObject(value)) return keysOf(value).every((key) => isPlain(value[key], depth - 1, budget))
+  // Unlike `every`, this visits holes. They are undefined, and so refused.
+  return Array.isArray(value) && value.findIndex((item) => !isPlain(item, depth - 1, budget)) < 0
 }
 
 export function isPlainObject(value: unknown): value is PlainObject {
-  return isObject(value) && plainProblem(value) === undefined
+  return isObject(value) && isPlain(value)
 }
 
 /**
  * Copies plain data that was checked before. The copy is what others get when the data is sent: -0 becomes 0, and half
- * of an emoji U+FFFD.
+ * of an emoji in a value U+FFFD. Keys stay as they are.
  */
 export function copyPlain(value: unknown): Plain {
   if (Array.isArray(value)) return value.map(copyPlain)
@@ -107,7 +109,7 @@ export function copyPlain(value: unknown): Plain {
   if (typeof value === 'string') return wellFormed(value)
   if (!isObject(value)) return value as Plain
   const copy: PlainObject = {}
-  for (const key of keysOf(value)) copy[wellFormed(key)] = copyPlain(value[key])
+  for (const key of keysOf(value)) setOwn(copy, key, copyPlain(value[key]))
   return copy
 }
 

@@ -3,6 +3,10 @@
  * them alone (a lone surrogate) cannot be sent as UTF-8.
  */
 
+export function isWellFormed(text: string): boolean {
+  return !/\p{Surrogate}/u.test(text)
+}
+
 /** Replaces each half of an emoji by U+FFFD, the character that browsers show for unreadable text. */
 export function wellFormed(text: string): string {
   return text.replace(/\p{Surrogate}/gu, '\ufffd')

@@ -3,7 +3,7 @@ import { BitReader } from '../../bytes/bit-reader.ts'
 import { ByteReader } from '../../bytes/byte-reader.ts'
 import type { Plain } from '../../game/inferred-types.ts'
 import { type AttributePatch, reshaped, type Splice } from '../messages/attribute-patch.ts'
-import { isObject, isPlainKey, MAX_PLAIN_DEPTH, type PlainObject } from '../messages/plain-data.ts'
+import { isObject, MAX_PLAIN_DEPTH, type PlainObject, setOwn } from '../messages/plain-data.ts'
 import {
   ARRAY,
   BOOLEAN,
@@ -80,13 +80,13 @@ class ViewReader {
       const operation = this.#operation()
       const known = keys[this.#read(widthOf(operation === SET ? keys.length : keys.length - 1))]
       if (operation === SET) {
-        const key = known ?? this.#key()
-        patch.set[key] = this.#value(before[known ?? keys[0] ?? ''], depth)
+        const key = known ?? this.#string()
+        setOwn(patch.set, key, this.#value(before[known ?? keys[0] ?? ''], depth))
         continue
       }
       check(known !== undefined)
       if (operation === REMOVE) patch.unset.push(known)
-      else patch.in[known] = this.#patch(before[known], depth - 1)
+      else setOwn(patch.in, known, this.#patch(before[known], depth - 1))
     } while (this.#flag())
     return patch
   }
@@ -157,22 +157,16 @@ class ViewReader {
   #object(model: unknown, depth: number): PlainObject {
     const object: PlainObject = {}
     if (this.#flag()) {
-      if (isObject(model)) for (const key of sortedKeys(model)) object[key] = this.#value(model[key], depth)
+      if (isObject(model)) for (const key of sortedKeys(model)) setOwn(object, key, this.#value(model[key], depth))
       return object
     }
     let last: Plain | undefined
     for (let left = this.#count(2); left > 0; left--) {
-      const key = this.#key()
+      const key = this.#string()
       last = this.#value(last, depth)
-      object[key] = last
+      setOwn(object, key, last)
     }
     return object
-  }
-
-  #key(): string {
-    const key = this.#string()
-    check(isPlainKey(key))
-    return key
   }
 
   #string(): string {

@@ -10,9 +10,10 @@ import { mutated, strangeValue } from './plain-fuzz.ts'
 
 type Data = Record<string, unknown>
 
-const key = fc
-  .oneof(fc.constantFrom('a', 'b', 'c', 'score', 'hasOwnProperty', 'toString', ''), fc.string({ maxLength: 5 }))
-  .filter((name) => !['__proto__', 'constructor', 'prototype'].includes(name))
+const key = fc.oneof(
+  fc.constantFrom('a', 'b', 'c', '7', 'toString', 'toJSON', '', '__proto__', 'constructor', '\ud83d', '\ud83e'),
+  fc.string({ maxLength: 5 }),
+)
 const leaf = fc.oneof(
   fc.integer(),
   fc.double({ noNaN: true, noDefaultInfinity: true }),
@@ -166,28 +167,28 @@ test('a patch that does not fit a list is refused as a whole', () => {
 
 test('a patch cannot reach a prototype', () => {
   const evil: unknown[] = [
-    JSON.parse('{"set": {"__proto__": {"polluted": 1}}}'),
     JSON.parse('{"in": {"__proto__": {"set": {"polluted": 1}}}}'),
-    JSON.parse('{"set": {"a": {"__proto__": {"polluted": 1}}}}'),
     { in: { constructor: { in: { prototype: { set: { polluted: 1 } } } } } },
     { in: { toString: { set: { polluted: 1 } } } },
-    { unset: ['__proto__'] },
   ]
   for (const patch of evil) {
     const target = { a: 1 }
     expect(applyPatch(target, patch)).toBe(false)
     expect(target).toEqual({ a: 1 })
   }
+  const target = {}
+  expect(applyPatch(target, JSON.parse('{"set": {"__proto__": {"polluted": 1}}}'))).toBe(true)
+  expect(JSON.stringify(target)).toBe('{"__proto__":{"polluted":1}}')
+  expect(Object.getPrototypeOf(target)).toBe(Object.prototype)
   expect(({} as Data).polluted).toBeUndefined()
 })
 
-test('a patch for a missing object, or one that names a key twice, is refused as a whole', () => {
+test('a patch for a missing object is refused as a whole', () => {
   const target: Data = { a: 1, o: { p: { q: 1 } } }
   for (const patch of [
     { set: { a: 2 }, in: { b: { set: { x: 1 } } } },
     { set: { a: 2 }, in: { o: { in: { missing: {} } } } },
     { set: { a: 2 }, in: { a: { set: { x: 1 } } } },
-    { set: { a: 2 }, unset: ['a'] },
     { unset: ['o'], in: { o: { unset: ['p'] } } },
     { set: { a: 2 }, unset: 'a' },
     { in: { o: { in: { p: { in: { q: { in: { r: { set: { a: 1 } } } } } } } } } },
@@ -200,9 +201,19 @@ test('a patch for a missing object, or one that names a key twice, is refused as
   }
 })
 
-test('a patch reaches at most three objects deep', () => {
+test('a patch reaches as deep as plain data, and no deeper', () => {
   const deep = (levels: number): unknown => (levels === 0 ? { set: { x: 1 } } : { in: { o: deep(levels - 1) } })
-  expect([isAttributePatch(deep(3)), isAttributePatch(deep(4))]).toEqual([true, false])
+  expect([isAttributePatch(deep(63)), isAttributePatch(deep(64))]).toEqual([true, false])
+  const data = (levels: number, x: number): Data =>
+    levels === 0 ? { x, same: 'a' } : { o: data(levels - 1, x), same: 'a' }
+  expect(decodeControl(encodeControl(diffAttributes(data(63, 0), data(63, 1))))).toEqual({ ok: true, value: deep(63) })
+})
+
+test('a patch keeps the order of keys', () => {
+  const target = { scores: { ann: 1, bob: 2 }, list: [{ x: 1, y: 2 }], turn: 1 }
+  const after = { turn: 1, scores: { bob: 2, cy: 3, ann: 1 }, list: [{ y: 2, x: 1 }] }
+  expect(applyPatch(target, diffAttributes(target, after))).toBe(true)
+  expect(JSON.stringify(target)).toBe(JSON.stringify(after))
 })
 
 test('strange and mutated patches never throw, and refused ones change nothing', { tags: ['long'] }, () => {

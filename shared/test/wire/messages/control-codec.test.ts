@@ -13,7 +13,7 @@ function refusal(bytes: Uint8Array): string {
   return decoded.ok ? 'accepted' : `${decoded.code}: ${decoded.problem}`
 }
 
-const forbidden = new Set(['__proto__', 'constructor', 'prototype'])
+const ODD_KEYS = ['__proto__', '__proto_', 'constructor', 'prototype', 'toJSON', 'hasOwnProperty', '\ud83d', '\ufffd']
 const jsonLike = fc.letrec((tie) => ({
   value: fc.oneof(
     { maxDepth: 5 },
@@ -24,11 +24,10 @@ const jsonLike = fc.letrec((tie) => ({
     fc.string({ unit: 'grapheme', maxLength: 60 }),
     fc.uint8Array({ maxLength: 40 }),
     fc.array(tie('value'), { maxLength: 6 }),
-    fc.dictionary(
-      fc.string({ maxLength: 12 }).filter((key) => !forbidden.has(key)),
-      tie('value'),
-      { maxKeys: 6, noNullPrototype: true },
-    ),
+    fc.dictionary(fc.oneof(fc.string({ maxLength: 12 }), fc.constantFrom(...ODD_KEYS)), tie('value'), {
+      maxKeys: 6,
+      noNullPrototype: true,
+    }),
   ),
 })).value
 
@@ -78,9 +77,9 @@ describe('control messages', () => {
     expect(decodeControl(encodeControl({ a: undefined, b: 1 }))).toEqual({ ok: true, value: { b: 1 } })
   })
 
-  it('mend texts and keys that were cut in the middle of an emoji', () => {
+  it('mend texts that were cut in the middle of an emoji, and keep such keys', () => {
     const name = '🚀'.slice(0, 1)
-    const mended = { ok: true, value: { name: 'Zoë \ufffd', '\ufffd': ['\ufffd🚀', '\ufffd\ufffd'] } }
+    const mended = { ok: true, value: { name: 'Zoë \ufffd', [name]: ['\ufffd🚀', '\ufffd\ufffd'] } }
     expect(decodeControl(encodeControl({ name: `Zoë ${name}`, [name]: [`${name}🚀`, '\udc00\ud800'] }))).toEqual(mended)
     const long = `${'x'.repeat(300)}${name}`
     expect(decodeControl(encodeControl([long]))).toEqual({ ok: true, value: [`${'x'.repeat(300)}\ufffd`] })
@@ -105,8 +104,8 @@ describe('control messages', () => {
       [{ list: [1, undefined] }, 'options.list[1] is undefined, which cannot be sent. Use null'],
       [{ score: Number.NaN }, 'options.score is NaN, which cannot be sent.'],
       [{ score: 5n }, 'options.score is a bigint, which cannot be sent.'],
-      [JSON.parse('{"__proto__": 1}'), 'options.__proto__ has a name that is reserved'],
-      [cycle, 'without cycles'],
+      [{ notPlain: 1, at: new Date(0) }, 'options.at is a Date'],
+      [cycle, 'options.self.self.self'],
     ]
     for (const [options, message] of cases) expect(() => encodeControl({ t: 'hello', options })).toThrow(message)
   })
@@ -127,7 +126,6 @@ describe('control messages', () => {
     ]) {
       expect(() => encodeControl(value)).toThrow(/BAD_ARGUMENT|TOO_LARGE/)
     }
-    expect(() => encodeControl(JSON.parse('{"__proto__": 1}'))).toThrow(/__proto__/)
     expect(() => encodeControl('x'.repeat(CONTROL_LIMITS.maxStringBytes + 1))).toThrow(/TOO_LARGE/)
     // A failure does not affect the next message.
     expect(decodeControl(encodeControl([1]))).toEqual({ ok: true, value: [1] })
@@ -140,25 +138,29 @@ describe('control messages', () => {
     expect(refusal(Uint8Array.of(0xd4, 0x72, 0x40, 0x91, ...text('a'), 1))).toContain('not allowed')
   })
 
-  it('are refused if a key is not a string, or could reach a prototype', () => {
-    for (const key of forbidden) {
-      expect(refusal(Uint8Array.of(0x81, ...text(key), 1))).toContain(key)
-      expect(refusal(Uint8Array.of(0x81, 0xd9, key.length, ...text(key).slice(1), 1))).toContain(key)
-      expect(refusal(Uint8Array.of(0x91, 0x82, ...text('a'), 1, ...text(key), 0x80))).toContain(key)
+  it('keep each key as an own property, and the prototype as it is', () => {
+    for (const keys of [ODD_KEYS, ...ODD_KEYS.map((key) => [key])]) {
+      const sent = [{ inner: Object.fromEntries(keys.map((key, at) => [key, { at }])) }]
+      const decoded = decodeControl(encodeControl(sent))
+      expect(JSON.stringify(decoded)).toBe(JSON.stringify({ ok: true, value: sent }))
     }
-    // A forbidden key is refused even if it is written in overlong UTF-8.
+    const long = decodeControl(Uint8Array.of(0x81, 0xd9, 9, ...text('__proto__').slice(1), 0x80))
+    expect(JSON.stringify(long)).toBe('{"ok":true,"value":{"__proto__":{}}}')
+    expect(Object.getPrototypeOf(long.ok && long.value)).toBe(Object.prototype)
+  })
+
+  it('are refused if a key is not a string', () => {
     const overlong = [0xab, 0xc1, 0x9f, 0xc1, 0x9f, ...text('proto__').slice(1)]
     expect(refusal(Uint8Array.of(0x81, ...overlong, 1))).toContain('UTF-8')
-    for (const key of [0x01, 0xc0, 0x90, 0x80, 0xc4]) expect(refusal(Uint8Array.of(0x81, key, 0, 1))).toContain('key')
-    // The text `__proto__` is forbidden only as a key. As a value it is harmless.
-    expect(decode(...text('__proto__'))).toEqual({ ok: true, value: '__proto__' })
+    for (const key of [0x01, 0xc0, 0x90, 0x80]) expect(refusal(Uint8Array.of(0x81, key, 0, 1))).toContain('key')
+    expect(refusal(Uint8Array.of(0x81, 0xc4, 1, 97, 1))).toContain('key is not UTF-16')
   })
 
   it('are refused if they are too long or too deep, have too many elements, or announce more than they contain', () => {
     expect(refusal(new Uint8Array(16_385).fill(0xc0))).toContain('TOO_LARGE')
     const nested = (depth: number) => Uint8Array.of(...new Array(depth).fill(0x91), 0xc0)
-    expect(decodeControl(nested(16)).ok).toBe(true)
-    expect(refusal(nested(17))).toContain('nested deeper than 16')
+    expect(decodeControl(nested(144)).ok).toBe(true)
+    expect(refusal(nested(145))).toContain('nested deeper than 144')
     const many = (count: number) => Uint8Array.of(0xdc, count >> 8, count & 255, ...new Array(count).fill(0))
     expect(decodeControl(many(4_095)).ok).toBe(true)
     expect(refusal(many(4_096))).toContain('more than 4096 elements')

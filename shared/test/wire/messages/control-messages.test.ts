@@ -140,7 +140,7 @@ test('each property of each message must have its type and stay within its bound
     ...[5, 'x'.repeat(65), undefined].map((code) => ({ t: 'bye', code, message: '' })),
     ...[5, 'x'.repeat(1001), undefined].map((message) => ({ t: 'refused', code: 'KICKED', message })),
     ...[-1, 0.5, undefined].map((tick) => ({ t: 'attr', tick })),
-    ...[null, [], { set: 5 }, { unset: ['constructor'] }].map((room) => ({ t: 'attr', tick: 1, room })),
+    ...[null, [], { set: 5 }, { unset: [7] }].map((room) => ({ t: 'attr', tick: 1, room })),
     ...[
       {},
       [[0, null]],

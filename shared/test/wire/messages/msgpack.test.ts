@@ -9,8 +9,6 @@ import {
 } from '../../../src/wire/messages/msgpack-validator.ts'
 import { seeded } from '../seeded.ts'
 
-const forbidden = ['__proto__', 'constructor', 'prototype']
-
 /** The decoded value as a text that shows all differences that a program could see: -0, bytes, the order of keys. */
 function seen(decoded: Decoded): string {
   if (!decoded.ok) return decoded.code
@@ -62,7 +60,6 @@ describe('pack and unpack', () => {
       ...[Number.NaN, { x: Number.POSITIVE_INFINITY }, [undefined], undefined, new Array(2), new Date(0), 10n ** 17n],
       ...[new Map([[1, 2]]), new Set(['a']), 5n, new Float32Array(2), Promise.resolve(1)],
       ...[() => 1, Symbol('x'), cycle],
-      ...forbidden.map((key) => JSON.parse(`{"${key}": 1}`) as unknown),
     ]) {
       expect(packs(value)).toMatch(/^MALFORMED|^TOO_LARGE/)
     }
