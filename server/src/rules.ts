@@ -7,3 +7,4 @@ export type { Delivery, DeliveryRules } from './room/api/delivery-handler-api.ts
 export type { GameWithRules } from './room/api/game-with-rules.ts'
 export type { Player, Room, Rules } from './room/api/rules-api.ts'
 export type { Effect } from './room/api/side-effect-api.ts'
+export type { WaitingRoomRules } from './room/api/waiting-room-api.ts'

@@ -2,7 +2,15 @@
 import { readdirSync } from 'node:fs'
 import { openJournal } from '@tickmesh/shared'
 import { JournalVerifier } from '@tickmesh/shared/internal'
-import { defineCharacter, defineGame, int, watchable } from 'tickmesh'
+import {
+  defineCharacter,
+  defineGame,
+  int,
+  WAITING_ROOM_PLAYER,
+  waitingRoomMessages,
+  watchable,
+  withWaitingRoom,
+} from 'tickmesh'
 import { expect, it } from 'vitest'
 import { keepPast, pastOf } from '../../server/src/features/console/replay-buffer-controller.ts'
 import type { ReplayClip } from '../../server/src/features/console/replay-clip.ts'
@@ -14,16 +22,26 @@ import { MemoryStore } from '../../server/src/store/memory-store.ts'
 import { SpectatedCluster } from '../cluster/spectated-cluster.ts'
 
 const entities = { hero: { fields: { gold: int(0, 99) } }, sign: { fields: { gold: int(0, 99) } } }
-const game = defineGame({ id: 'all', tickRate: 20, maxPlayers: 2, input: {}, watch: watchable(), entities })
+const game = defineGame({
+  id: 'all',
+  tickRate: 20,
+  maxPlayers: 2,
+  input: {},
+  watch: watchable(),
+  entities,
+  attributes: { room: { games: 0 }, player: WAITING_ROOM_PLAYER },
+  messages: { toServer: waitingRoomMessages() },
+})
 const purse = defineCharacter({ initial: { gold: 0, gifts: 0 } })
-const rules = {
+const own = {
   lasting: true,
   character: purse,
   savedFields: { hero: ['gold'] },
-  answers: { gift: (_room, { player }) => void purse.change(player, (own) => own.gifts++) },
+  answers: { gift: (_room, { player }) => void purse.change(player, (data) => data.gifts++) },
   onCreate: (room) => void room.spawn('sign', {}),
   onJoin: (room, { seat }) => void room.spawn('hero', { owner: seat }),
 }
+const rules = withWaitingRoom(own, { isWaiting: () => true, start: (room) => void room.attributes.games++ })
 const roster = { id: 'one', queue: 'duel', teams: ['ann', 'bob'].map((account) => [{ account, name: account }]) }
 const goldIn = (world) => world.hero.ownedBy(1)?.gold
 const ask = (store, name, given) => new Promise((resolve) => store.ask(name, given, ({ result }) => resolve(result)))
@@ -129,6 +147,15 @@ const FEATURES = {
       closed: (gold) => expect([spectator.open, goldIn(spectator.debug.server)]).toEqual([false, gold]),
     }
   },
+  'waiting-room': ({ cluster, core, bob, player }) => ({
+    async works(gold) {
+      core().forRules.call(() => player(1).setAttributes({ isReady: true }))
+      bob.send('ready', { on: true })
+      await cluster.run(500)
+      expect([core().forRules.attributes.games, player(1).attributes.isHost]).toEqual([gold, true])
+    },
+    closed: (gold) => expect(bob.attributes.games).toBe(gold - 1),
+  }),
   watch: ({ core, bob, player }) => {
     let shown = []
     bob.onFrame((view, { watching }) => {

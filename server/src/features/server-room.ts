@@ -18,6 +18,7 @@ import { SpectatorFeature } from './spectators/spectator-feature.ts'
 import { SpectatorFeed } from './spectators/spectator-feed.ts'
 import type { SpectatorLimits } from './spectators/spectator-limits.ts'
 import { SpectatorView } from './spectators/spectator-view.ts'
+import { WaitingRoom } from './waiting-room/waiting-room.ts'
 import { KillCams } from './watch/kill-cams.ts'
 import { SavedSeats } from './worlds/saved-seats.ts'
 
@@ -26,6 +27,8 @@ interface FeatureOptions {
   readonly saves?: Saves | undefined
   readonly spectators: SpectatorLimits | undefined
   readonly spectatesOnDemand?: boolean | undefined
+  /** True once the server drains or stops. */
+  readonly isServerStopping?: (() => boolean) | undefined
 }
 
 export class ServerRoom extends CoreRoom {
@@ -49,7 +52,7 @@ export class ServerRoom extends CoreRoom {
   ) {
     super(game, rules, codecs, options, schedule)
     const { features, states, match, time } = this.core
-    const { interest, notifier, output, onPlainType, held, replication } = this.traffic
+    const { interest, notifier, output, onPlainType, held, replication, inbox } = this.traffic
     const { handle } = time
     /** Removes a player for good, even if its connection is lost. */
     const dismiss = (player: ServerPlayer, reason: CloseReason): void => {
@@ -78,6 +81,8 @@ export class ServerRoom extends CoreRoom {
     features.add(saves?.characters?.fieldSync)
     features.add(this.core.answers?.owned)
     const ranked = features.add(options.saves?.ranking?.forRoom(options, parts))
+    // It comes last, so that no game starts in a room that another feature closes in this tick.
+    features.add(rules.waitingRoom && new WaitingRoom(rules.waitingRoom, { ...parts, inbox }))
 
     features.services = { saves, savedSeats, ranked, watches, spectators: feed }
     this.core.commit.saves = saves

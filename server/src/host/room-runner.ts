@@ -320,6 +320,7 @@ export class RoomRunner {
       adoptedTimers: cluster?.adoptedTimers ?? this.adoptedTimers,
       extras: this.loop.extras,
       makeToken,
+      isServerStopping: () => this.state === 'draining' || this.state === 'stopped',
       onEnd: (reason: CloseReason) => this.end(room, reason),
     }
     const room: ServerRoom = new ServerRoom(game, rules, codecs, options, schedule)

@@ -161,13 +161,6 @@ export class RoomFacade {
     return result as Result
   }
 
-  writeBeforeRule(write: () => void): void {
-    const { transaction } = this.#parts.match
-    const { hasWritten } = transaction
-    write()
-    transaction.hasWritten = hasWritten
-  }
-
   setLevel(data: unknown): void {
     setLevel(this.#awake.match, data)
   }

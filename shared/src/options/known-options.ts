@@ -36,7 +36,7 @@ export const KNOWN_OPTIONS = {
   'defineGame>entities>*': 'body fields hitbox index max motion onContact platformRadius position step',
   'defineGame>entities>*>position': 'x y z',
   'defineGame>messages': 'toClient toServer',
-  'defineRules': 'answers character commands effects groupsTicks homeRegion interest keepEntities lasting messages onCharacterEdit onCreate onDisconnect onDispose onDrain onForfeit onJoin onLeave onRankedStart onReconnect onRestore onSuspicion onTick onUnload rests savedFields state timers upgrade',
+  'defineRules': 'answers character commands effects groupsTicks homeRegion interest keepEntities lasting messages onCharacterEdit onCreate onDisconnect onDispose onDrain onForfeit onJoin onLeave onRankedStart onReconnect onRestore onSuspicion onTick onUnload rests savedFields state timers upgrade waitingRoom',
   'defineRules>interest': 'always budgetBytesPerSecond center extents grid hears hitsHidden maxStalenessMs priority visible',
   'defineRules>interest>extents': '*',
   'defineRules>interest>extents>*': 'depth height width',
@@ -186,7 +186,7 @@ export const KNOWN_OPTIONS = {
   'wallsOf>offset': 'x y',
   'watchCells': 'area cell',
   'watchable': 'maxMsAgo',
-  'withWaitingRoom': 'isWaiting kickText minPlayers start',
+  'withWaitingRoom': 'isWaiting kickText mayKick minPlayers start',
   'worldCanvas': 'element height view width',
   'worldCanvas>view': 'height width',
 }

@@ -46,7 +46,7 @@ export const game = defineGame({
     splash: { x: place, y: place },
   },
   commands: { next: {} },
-  messages: { toServer: { ...waitingRoomMessages(), say: { text: text(80) } } },
+  messages: { toServer: { ...waitingRoomMessages(), say: { text: text(80) }, start: {} } },
   attributes: {
     // Not messages, because who comes later reads them, too.
     room: { chat: [] as ChatLine[], podium: [] as { seat: number; name: string; points: number; place: number }[] },

@@ -134,6 +134,11 @@ function Panel({ room, isWaiting, onLeave }: PanelProps) {
             </button>
             <Invite />
           </div>
+          {own?.isHost && own.isReady && (
+            <button type="button" className="quiet" onClick={() => room.send('start', {})}>
+              Start now
+            </button>
+          )}
           <div className="chat">
             {[...chat].reverse().map(({ id, from, text }) => (
               <p key={id}>

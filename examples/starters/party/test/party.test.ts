@@ -17,6 +17,18 @@ test('the party starts when all are ready', async () => {
   expect(roundOf(match)).toBe('coins')
 })
 
+test('the host starts without a friend who is away, and the friend joins in later', async () => {
+  const match = testMatch(game, rules)
+  const ann = await match.join()
+  const bob = await match.join()
+  bob.disconnect()
+  ann.send('start', {})
+  await match.run(500)
+  await bob.reconnect()
+  expect(roundOf(match)).toBe('coins')
+  expect(match.state('animal')).toHaveLength(2)
+})
+
 test('three rounds lead to the podium, and back to the ready buttons', async () => {
   const match = testMatch(game, rules)
   const ann = await match.join()

@@ -17,6 +17,7 @@ export const game = defineGame({
   messages: {
     toServer: {
       ...waitingRoomMessages(),
+      start: {},
       choose: { target: int(0, SEATS - 1), turn: int(0, 65_535) },
       say: { chat: enumeration('village', 'wolves'), text: text(MAX_CHAT_LENGTH) },
     },

@@ -13,7 +13,8 @@ export function WaitingRoom({ room }: { readonly room: Room }) {
     victim: state.cast[state.victim]?.name,
     role: ownMember(state, room)?.role,
   }))
-  const isReady = players.some(({ seat, attributes }) => seat === room.seat && attributes.isReady)
+  const { isReady, isHost } = players.find(({ seat }) => seat === room.seat)?.attributes ?? {}
+  const unready = players.filter(({ attributes }) => !attributes.isReady)
   const bots = MIN_CAST - players.length
   const verdict = role && ((role === 'wolf') === (winner === 'wolves') ? 'You have won!' : 'You have lost.')
   return (
@@ -42,6 +43,11 @@ export function WaitingRoom({ room }: { readonly room: Room }) {
         <button type="button" className={isReady ? 'quiet' : ''} onClick={() => room.send('ready', { on: !isReady })}>
           {isReady ? 'Waiting for the others …' : winner ? 'Play again' : 'I am ready'}
         </button>
+        {isHost && isReady && unready.length > 0 && (
+          <button type="button" className="link" onClick={() => room.send('start', {})}>
+            Start without {unready.length === 1 ? unready[0]?.attributes.name : 'the others'}
+          </button>
+        )}
       </div>
     </>
   )

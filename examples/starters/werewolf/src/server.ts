@@ -1,5 +1,5 @@
 /** The rules, which only the server runs: nights and days follow each other until one side has won. */
-import { addChatLine, defineRules, type RulesRoomOf, withWaitingRoom } from 'tickmesh'
+import { addChatLine, defineRules, type RulesPlayerOf, type RulesRoomOf, withWaitingRoom } from 'tickmesh'
 import { game, MIN_CAST, TICK_RATE } from './game.ts'
 import { type Member, village } from './state.ts'
 
@@ -36,10 +36,14 @@ const werewolf = defineRules(game, {
   timers: { endPhase },
 })
 
-export const rules = withWaitingRoom(werewolf, { isWaiting: (room) => room.state.phase === 'waiting', start: deal })
+export const rules = withWaitingRoom(werewolf, {
+  isWaiting: (room) => room.state.phase === 'waiting',
+  start: deal,
+  // The host can also remove a troll in mid-game. A bot takes over.
+  mayKick: () => true,
+})
 
-function deal(room: Room): void {
-  const players = [...room.players.values()].filter(({ hasLeft }) => !hasLeft)
+function deal(room: Room, players: RulesPlayerOf<typeof game>[]): void {
   const humans = players.map(({ seat, attributes }) => ({ name: attributes.name, seat }))
   const parts = [...humans, ...BOTS].slice(0, Math.max(humans.length, MIN_CAST))
   const wolves = Math.floor((parts.length + 1) / 4)

@@ -118,6 +118,18 @@ test('a late joiner watches the village win, and plays in the rematch', async ()
   expect(late.room.state).toMatchObject({ phase: 'night', winner: '' })
 })
 
+test('the host starts without a friend who is away, and the friend comes back to watch', async () => {
+  const match = testMatch(game, rules)
+  const [ann, bob] = [await match.join(), await match.join()]
+  bob.disconnect()
+  ann.send('start', {})
+  await match.run(300)
+  await bob.reconnect()
+  await match.run(300)
+  expect(bob.room.state.phase).toBe('night')
+  expect(bob.room.state.cast.flatMap(({ seat }) => seat || [])).toEqual([ann.seat])
+})
+
 test('a tie spares everybody, and a vote from an earlier turn does not count', async () => {
   const { match, state, wolf, ann, bob, seer, choose, allChoose, indexOf } = await startGame()
   await allChoose(bob)

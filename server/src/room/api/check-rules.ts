@@ -22,6 +22,7 @@ import type { SavedFieldNames, SavesHead } from '../state/save-session-state.ts'
 import { MATCH_ID } from './ranked-reserved-names.ts'
 import type { Rules, Suspicion } from './rules-api.ts'
 import type { EffectRules } from './side-effect-api.ts'
+import type { WaitingRoomRules } from './waiting-room-api.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -57,6 +58,7 @@ export interface UntypedRules {
   readonly groupsTicks?: boolean
   readonly interest?: UntypedInterest
   readonly upgrade?: boolean | UntypedUpgrade
+  readonly waitingRoom?: WaitingRoomRules
 }
 
 /** Throws if the rules handle something that the game does not declare, or miss a declared command or request. */
@@ -91,6 +93,7 @@ export function checkedRules(
   checkState(game, rules, refuse)
   checkUpgrade(game, rules, refuse)
   checkWatchedPast(game, refuse)
+  if (rules.waitingRoom !== undefined) checkWaitingRoom(game, refuse)
   return rules
 }
 
@@ -173,6 +176,16 @@ function checkWatchedPast(
       `${id} would keep more than ${MAX_WATCHED_BYTES} bytes of its past in each room, for watchable({ maxMsAgo: ${watch.maxMsAgo} }).`,
       `Lower maxMsAgo to ${maxMs}, or lower \`max\` of the entity types.`,
     )
+}
+
+function checkWaitingRoom(game: CompiledGame, refuse: (problem: string, remedy: string) => Error): void {
+  const lacks = (what: string) => `the rules have a waiting room, but ${game.id} does not declare ${what}.`
+  for (const name of ['ready', 'kick'])
+    if (!game.toServer.some((declared) => declared.name === name))
+      throw refuse(lacks(`the message "${name}"`), 'Add `...waitingRoomMessages()` to messages.toServer.')
+  for (const name of ['name', 'isHost', 'isReady'])
+    if (!Object.hasOwn(game.playerAttributes, name))
+      throw refuse(lacks(`the player attribute "${name}"`), 'Add `...WAITING_ROOM_PLAYER` to attributes.player.')
 }
 
 function checkUpgrade(

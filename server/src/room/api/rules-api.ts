@@ -31,6 +31,7 @@ import type { AnswerRules } from './effect-answer-api.ts'
 import type { Grace } from './grace.ts'
 import type { RoomListing } from './room-listing.ts'
 import type { EffectRules } from './side-effect-api.ts'
+import type { WaitingRoomRules } from './waiting-room-api.ts'
 
 /** A timer that the game's server code has started. */
 export interface Timer {
@@ -423,8 +424,6 @@ export interface Room<S extends Shape = Shape> {
    * Inside a call of this room, it is a part of that call. Throws NOT_READY while the room migrates, and BAD_STATE once it has ended or moved.
    */
   call<Result>(run: () => Result): Result
-  /** @internal For `withWaitingRoom`: its writes before a hook do not keep that hook from being `async`. */
-  writeBeforeRule(write: () => void): void
   /** @internal The compiler's error for a call shows what to write instead. */
   readonly after?: { readonly 'Use room.schedule(name, ms, data), with a function in rules.timers': never }
   /** @internal */
@@ -816,6 +815,8 @@ export type Rules<S extends Shape = Shape, Effects = EffectRules> = {
    * its end. Otherwise they are dropped.
    */
   readonly upgrade?: boolean | UpgradeFunctions<S>
+  /** @internal `withWaitingRoom` sets this. */
+  readonly waitingRoom?: WaitingRoomRules<Room<S>, Player<S>>
 } & (keyof S['commands'] extends never
   ? { readonly commands?: CommandRules<S> }
   : { readonly commands: CommandRules<S> }) &

@@ -39,7 +39,7 @@ interface PlayerEvents {
   beforeJoin(player: ServerPlayer): void
   /** `onJoin` has accepted the player. */
   joined(player: ServerPlayer): void
-  beforeLeave(reason: CloseReason): void
+  beforeLeave(reason: CloseReason, player: ServerPlayer): void
   /** The player's seat is free. Also for a newcomer who never got in, and when the room ends or migrates. */
   left(player: ServerPlayer): void
 }

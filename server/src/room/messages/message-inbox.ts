@@ -30,6 +30,8 @@ export interface AppliedMessage {
   readonly values: Readonly<Record<string, unknown>>
 }
 
+export type BuiltInHandler = (sender: ServerPlayer, values: AppliedMessage['values']) => void
+
 interface WaitingMessage extends AppliedMessage {
   readonly byteLength: number
   readonly quota: MessageQuota
@@ -58,6 +60,8 @@ export class MessageInbox {
   readonly ofTick: AppliedMessage[] = []
   /** The messages of a crash file. The next tick gives them to the rules, without counting them. */
   repeated: AppliedMessage[] = []
+  /** By name: what a feature does with a message for which the rules have no handler. */
+  builtIn: ReadonlyMap<string, BuiltInHandler> | undefined = undefined
   private readonly match: Match
   private readonly hookRunner: HookRunner
   private readonly rpcResponder: RpcResponder
@@ -237,8 +241,14 @@ export class MessageInbox {
     const request = requestOf(declared)
     if (request !== undefined) return this.rpcResponder.handle(player, name, request, values)
     const handle = rules.messages?.[name]
-    if (!handle) return this.warnOfUnhandled(name)
+    if (!handle) return this.callBuiltIn(player, name, values)
     hookRunner.call(`messages.${name}`, player, () => handle.call(rules.messages, room, player.forRules, values))
+  }
+
+  private callBuiltIn(player: ServerPlayer, name: string, values: AppliedMessage['values']): void {
+    const handle = this.builtIn?.get(name)
+    if (handle === undefined) return this.warnOfUnhandled(name)
+    this.hookRunner.call(`messages.${name}`, player, () => handle(player, values))
   }
 
   private warnOfUnhandled(name: string): void {

@@ -32,6 +32,7 @@ const KINDS: Readonly<Record<string, Kind>> = {
     outcome: 'The player was refused. To refuse on purpose, throw a NetError with the code JOIN_REFUSED.',
     refusal: 'JOIN_REFUSED',
   },
+  waitingRoom: { ...HOOK, refusal: 'REQUEST_REFUSED' },
   answers: { ...HOOK, event: ANSWER_FAILED },
   onTick: { ...STEP, event: HOOK.event },
   timers: { ...HOOK, outcome: `The timer stays, and runs again ${WAITS}` },

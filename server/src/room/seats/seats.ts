@@ -411,7 +411,7 @@ export class Seats {
     const owesLeave = seated || this.pendingJoins.owesLeave(player)
     const wasJoining = this.pendingJoins.remove(player)
     const reason = leaveReason ?? { code: 'CONNECTION_LOST', message: 'The connection ended.' }
-    this.parts.features.emit('beforeLeave', reason)
+    this.parts.features.emit('beforeLeave', reason, player)
     this.parts.inbox.finish(player)
     player.seated = false
     if (owesLeave) this.callOnLeave(player, reason)

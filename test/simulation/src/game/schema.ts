@@ -195,8 +195,8 @@ const stallsOf = () => ({
 })
 
 const waitingRoomOf = () => ({
-  attributes: { player: { ...WAITING_ROOM_PLAYER } },
-  messages: { toServer: waitingRoomMessages() },
+  attributes: { room: { game: 'none' as 'none' | 'runs' | 'refused' }, player: { ...WAITING_ROOM_PLAYER } },
+  messages: { toServer: { ...waitingRoomMessages(), start: {} } },
 })
 
 export function declarationsOf(build: Build, hasLevels: boolean) {

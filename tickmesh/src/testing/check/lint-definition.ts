@@ -44,8 +44,9 @@ export function adviseOnDefinition(game: Game, rules: Rules, problemCollector: P
     adviseOnCode(entity, game, problemCollector)
   }
   const { messages = {} } = rules as { readonly messages?: Readonly<Record<string, unknown>> }
+  const builtIn = 'waitingRoom' in rules ? ['ready', 'kick', 'start'] : []
   for (const { name } of game.toServer) {
-    if (messages[name] === undefined)
+    if (messages[name] === undefined && !builtIn.includes(name))
       problemCollector.warn(
         'UNHANDLED_MESSAGE',
         `messages.toServer.${name}`,
