@@ -26,9 +26,9 @@ export class CatchUpPace {
     this.commands = commands
     this.skipped = new SkippedPaths(sim.context, commands)
     sim.world.sweep = new SweptQueries(sim.world, this.skipped)
-    // With `interest`, a change of pace would tell that a hidden entity has begun to look.
-    this.hasTickCode =
-      Boolean(rules.onTick ?? game.step ?? rules.interest) || Object.keys(rules.timers ?? {}).length > 0
+    // A change of pace would tell that the first hidden trap or monster has begun to look.
+    const hidesActors = rules.interest !== undefined && game.entities.filter(({ step }) => step).length > 1
+    this.hasTickCode = hidesActors || Boolean(rules.onTick ?? game.step) || Object.keys(rules.timers ?? {}).length > 0
     this.openTicks = Math.ceil(((maxWaitMs + NEUTRAL_HOLD_MS) * game.tickRate) / 1000) + 2
   }
 
