@@ -98,6 +98,21 @@ const codeOf = (question: Promise<unknown>): Promise<string> =>
 const ids = (lobby: Lobby): string => lobby.rooms.map(({ id, players }) => `${id} ${players}`).join()
 
 describe('a lobby', () => {
+  it('has only frozen lists', async () => {
+    const shards = new Shards()
+    const lobby = await shards.enter()
+    const objectsIn = (value: unknown): unknown[] =>
+      typeof value === 'object' && value !== null ? [value, ...Object.values(value).flatMap(objectsIn)] : []
+    const all = () => [lobby.rooms, lobby.counts, lobby.present, lobby.party, lobby.lines('all')].flatMap(objectsIn)
+    const empty = all()
+    shards.say(rooms([room('one', 1)]))
+    shards.say({ t: 'present', all: true, put: [{ id: 'a', name: 'Ada', where: '' }], gone: [] })
+    shards.say({ t: 'party-is', party: { code: 'ABCDEF', leader: 'a', members: [{ id: 'a', name: 'Ada' }] } })
+    shards.say({ t: 'lines', channel: 'all', lines: [{ id: '1', from: 'Ada', text: 'hi', atMs: 1 }] })
+    await shards.run(100)
+    expect([...empty, ...all()].map(Object.isFrozen)).toEqual(Array(4 + 11).fill(true))
+  })
+
   it('sends name and credential, and keeps the list of rooms up to date, the fullest first', async () => {
     const shards = new Shards()
     const filter = { attributes: { mode: 'duel' } }

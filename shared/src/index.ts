@@ -41,6 +41,7 @@ export {
 } from './fields/field.ts'
 export { groundedFlag } from './fields/grounded-flag.ts'
 export { type PlainOf, toPlain } from './fields/to-plain.ts'
+export type { DeepReadonly } from './game/deep-readonly.ts'
 export type {
   EntityBase,
   EntityName,

@@ -3,6 +3,7 @@
 import type {
   AnswerOf,
   CloseReason,
+  DeepReadonly,
   EntityId,
   Game,
   ReadonlyWorldView,
@@ -63,7 +64,7 @@ export interface RoomPlayer<A = Attributes> {
   readonly id: string
   /** False while the player is disconnected and its seat is kept, for example after closing the tab. */
   readonly connected: boolean
-  readonly attributes: Readonly<A>
+  readonly attributes: DeepReadonly<A>
 }
 
 /** A notice from the server. The client can display `message` unchanged. */
@@ -116,15 +117,15 @@ export interface Room<S extends Shape> {
   /** The newest tick that this client has simulated. */
   readonly tick: number
   /**
-   * The room's attributes, as the game's server code set them. A change makes a new object, in which unchanged parts are
-   * the same as before. So read it again after `onAttributes`; what you kept does not change.
+   * The room's attributes, as the game's server code set them. They are frozen. A change makes a new object, in which
+   * unchanged parts are the same as before. So read it again after `onAttributes`; what you kept does not change.
    */
-  readonly attributes: Readonly<S['roomAttributes']>
+  readonly attributes: DeepReadonly<S['roomAttributes']>
   /**
-   * This client's view of the room's private state, as the game's `view` function returns it. Do not change it. A change
-   * makes a new object, as with `attributes`. It is empty without a `view`, and in a replay.
+   * This client's view of the room's private state, as the game's `view` function returns it. It is frozen, so use
+   * `toSorted`, not `sort`. A change makes a new object, as with `attributes`. It is empty without a `view`, and in a replay.
    */
-  readonly state: Readonly<S['view']>
+  readonly state: DeepReadonly<S['view']>
   /** All players in the room with their attributes, by seat. A change makes a new map, as with `attributes`. */
   readonly players: ReadonlyMap<Seat, RoomPlayer<S['playerAttributes']>>
   /**

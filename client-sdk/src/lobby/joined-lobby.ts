@@ -23,6 +23,7 @@ import {
 import { Listeners, OneShotListeners } from '../api/listeners.ts'
 import type { Unsubscribe } from '../api/room.ts'
 import type { ClientHost } from '../platform/client-host.ts'
+import { frozen } from '../platform/read-only.ts'
 import { shareUnchanged } from '../platform/structural-sharing.ts'
 import { backoffMs } from '../session/backoff.ts'
 import { VISITORS, type Visitor } from '../session/join-reservation.ts'
@@ -72,9 +73,9 @@ export class JoinedLobby implements Lobby {
   you = ''
   connected = false
   outdated = false
-  rooms: readonly LobbyRoom[] = []
-  counts = { rooms: 0, players: 0 }
-  present: readonly LobbyPerson[] = []
+  rooms: readonly LobbyRoom[] = frozen([])
+  counts = frozen({ rooms: 0, players: 0 })
+  present: readonly LobbyPerson[] = frozen([])
   party: LobbyParty | undefined
   readonly #options: JoinedLobbyOptions
   readonly #rooms = new ReplicatedList<LobbyRoom>()
@@ -202,7 +203,7 @@ export class JoinedLobby implements Lobby {
   lines(channel: string): readonly LobbyLine[] {
     const known = this.#lines.get(channel)
     if (known !== undefined) return known
-    const none: readonly LobbyLine[] = []
+    const none: readonly LobbyLine[] = frozen([])
     this.#lines.set(channel, none)
     this.#connection?.send({ t: 'listen', channel })
     return none
@@ -273,7 +274,7 @@ export class JoinedLobby implements Lobby {
       case 'party-is': {
         const party = shareUnchanged(this.party, message.party ?? undefined)
         if (party === this.party) return
-        this.party = party
+        this.party = frozen(party)
         return this.#onParty.call(party)
       }
       case 'version':
@@ -338,7 +339,7 @@ export class JoinedLobby implements Lobby {
     const counts = shareUnchanged(this.counts, { rooms, players })
     if (list === this.rooms && counts === this.counts) return
     this.rooms = list
-    this.counts = counts
+    this.counts = frozen(counts)
     this.#onRooms.call(list)
   }
 
@@ -349,7 +350,7 @@ export class JoinedLobby implements Lobby {
     if (news.length === 0) return
     // Lines may arrive late, so sort all of them by the time at which they were written.
     const all = [...known, ...news].sort((a, b) => a.atMs - b.atMs).slice(-MAX_LINES)
-    this.#lines.set(channel, all)
+    this.#lines.set(channel, frozen(all))
     this.#onChat.call(channel, all)
   }
 

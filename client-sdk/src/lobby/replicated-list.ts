@@ -1,4 +1,5 @@
 /** A list of which the server sends only the changes, such as rooms or people. What has not changed stays the same object. */
+import { frozen } from '../platform/read-only.ts'
 import { shareUnchanged } from '../platform/structural-sharing.ts'
 
 export interface ListChange<Item> {
@@ -10,7 +11,7 @@ export interface ListChange<Item> {
 
 export class ReplicatedList<Item extends { readonly id: string }> {
   #byId = new Map<string, Item>()
-  #items: readonly Item[] = []
+  #items: readonly Item[] = frozen([])
 
   /** Returns the list after the change. Only the items of the change are compared, because a lobby can be large. */
   after({ all, put, gone }: ListChange<Item>, order?: (a: Item, b: Item) => number): readonly Item[] {
@@ -21,7 +22,7 @@ export class ReplicatedList<Item extends { readonly id: string }> {
     const before = this.#items
     const items = [...this.#byId.values()]
     if (order !== undefined) items.sort(order)
-    if (items.length !== before.length || items.some((item, at) => item !== before[at])) this.#items = items
+    if (items.length !== before.length || items.some((item, at) => item !== before[at])) this.#items = frozen(items)
     return this.#items
   }
 }

@@ -69,7 +69,7 @@ export function createReplayRoom<S extends Shape>(
     get attributes() {
       return known.attributes
     },
-    state: {},
+    state: Object.freeze({}),
     get players() {
       return known.players
     },

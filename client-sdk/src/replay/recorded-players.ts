@@ -5,13 +5,14 @@
 import { NetError, type Replay, type Seat } from '@tickmesh/shared'
 import { Listeners } from '../api/listeners.ts'
 import type { RoomPlayer } from '../api/room.ts'
+import { frozen, readOnlyMap } from '../platform/read-only.ts'
 import { shareUnchanged } from '../platform/structural-sharing.ts'
 
 export class RecordedPlayers {
   readonly listeners = new Listeners<[]>()
   readonly playerListeners = new Listeners<[]>()
-  attributes: Readonly<Record<string, unknown>> = {}
-  players: ReadonlyMap<Seat, RoomPlayer> = new Map()
+  attributes: Readonly<Record<string, unknown>> = frozen({})
+  players: ReadonlyMap<Seat, RoomPlayer> = readOnlyMap([])
   seat: Seat = 0
   readonly #replay: Replay
   #wanted: Seat = 0
@@ -32,7 +33,7 @@ export class RecordedPlayers {
     this.#wanted = seat
     if (!this.#chooseSeat()) return
     // Pages mark their own player in lists, and React renders a list again only for a new map.
-    this.players = new Map(this.players)
+    this.players = readOnlyMap(this.players)
     this.listeners.call()
   }
 
@@ -47,8 +48,8 @@ export class RecordedPlayers {
     )
     const cameOrLeft = now.length !== players.size || now.some(({ seat, id }) => players.get(seat)?.id !== id)
     if (cameOrLeft || now.some((player) => players.get(player.seat) !== player))
-      this.players = new Map(now.map((player) => [player.seat, player]))
-    this.attributes = shareUnchanged(attributes, structuredClone(replay.attributes))
+      this.players = readOnlyMap(now.map((player) => [player.seat, frozen(player)]))
+    this.attributes = frozen(shareUnchanged(attributes, structuredClone(replay.attributes)))
     this.#chooseSeat()
     if (this.players !== players || this.attributes !== attributes) this.listeners.call()
     if (cameOrLeft) this.playerListeners.call()

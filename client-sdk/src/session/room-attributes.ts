@@ -6,6 +6,7 @@ import type { Seat } from '@tickmesh/shared'
 import { type CompiledGame, type ServerMessage, unpackShortAttributes } from '@tickmesh/shared/internal'
 import { Listeners } from '../api/listeners.ts'
 import type { RoomPlayer } from '../api/room.ts'
+import { frozen, readOnlyMap } from '../platform/read-only.ts'
 import { patched, shareUnchanged } from '../platform/structural-sharing.ts'
 import type { Welcome } from './handshake.ts'
 import { StateView } from './state-view.ts'
@@ -14,10 +15,10 @@ export class RoomAttributes {
   readonly listeners = new Listeners<[]>()
   readonly playerListeners = new Listeners<[]>()
   readonly view: StateView
-  ofRoom: Readonly<Record<string, unknown>> = {}
+  ofRoom: Readonly<Record<string, unknown>> = frozen({})
   #players = new Map<Seat, RoomPlayer>()
-  /** True if the client may have the map `#players`. Then it is copied before it changes. */
-  #isShown = false
+  /** The copy of `#players` that the game's code has got since the last change. */
+  #shown: ReadonlyMap<Seat, RoomPlayer> | undefined
   /** Players that the server has not listed since the last welcome; undefined once its list is complete. */
   #unlisted: Set<Seat> | undefined
   #hasChanged = false
@@ -29,8 +30,8 @@ export class RoomAttributes {
   }
 
   get players(): ReadonlyMap<Seat, RoomPlayer> {
-    this.#isShown = true
-    return this.#players
+    this.#shown ??= readOnlyMap(this.#players)
+    return this.#shown
   }
 
   /** A new link's welcome replaces all attributes, because changes may have been missed. */
@@ -81,7 +82,7 @@ export class RoomAttributes {
 
   #setRoom(attributes: Readonly<Record<string, unknown>>): void {
     if (attributes !== this.ofRoom) this.#hasChanged = true
-    this.ofRoom = attributes
+    this.ofRoom = frozen(attributes)
   }
 
   #list(seat: Seat, attributes: Readonly<Record<string, unknown>>, id?: string, connected = true): void {
@@ -107,7 +108,7 @@ export class RoomAttributes {
     const id = newId ?? known?.id ?? ''
     if (known?.attributes === attributes && known.id === id && known.connected === connected) return
     if (known === undefined) this.#cameOrLeft = true
-    this.#changeable().set(seat, { seat, id, connected, attributes })
+    this.#changeable().set(seat, frozen({ seat, id, connected, attributes }))
   }
 
   #remove(seat: Seat): void {
@@ -116,8 +117,7 @@ export class RoomAttributes {
 
   #changeable(): Map<Seat, RoomPlayer> {
     this.#hasChanged = true
-    if (this.#isShown) this.#players = new Map(this.#players)
-    this.#isShown = false
+    this.#shown = undefined
     return this.#players
   }
 

@@ -1,8 +1,7 @@
 /** `defineCharacter`. This file is small, because pages may import it. The server does the work, in features/characters. */
 import { checkOptions } from '#check-options'
 import { NetError } from '../errors/error.ts'
-
-type Frozen<Value> = { readonly [Key in keyof Value]: Frozen<Value[Key]> }
+import type { DeepReadonly } from './deep-readonly.ts'
 
 export interface CharacterDefinition<Data extends object> {
   /** Tells several kinds of characters on one server apart; `main` by default. A new name begins with new data. */
@@ -24,7 +23,7 @@ export interface CharacterDefinition<Data extends object> {
    * It may name 16 leaderboards. If it stops returning a score, the entry stays, so you can use a new name each week. A
    * banned account is hidden until its ban ends.
    */
-  boards?(data: Frozen<Data>): { readonly name: string; readonly scores: Readonly<Record<string, number | null>> }
+  boards?(data: DeepReadonly<Data>): { readonly name: string; readonly scores: Readonly<Record<string, number | null>> }
 }
 
 /** A `player` of the rules. */
@@ -38,7 +37,7 @@ export interface Character<Data extends object> {
   /** @internal */
   readonly definition: CharacterDefinition<Data>
   /** The player's data, from `onJoin` on. It is read-only, and a change replaces it. */
-  of(player: Seated): Frozen<Data>
+  of(player: Seated): DeepReadonly<Data>
   /**
    * Changes the data of a player, or of several in one room. `edit` gets drafts, and must not be `async`. If it throws,
    * nothing changes. A change is saved atomically.
@@ -90,7 +89,7 @@ export function defineCharacter<Data extends object>(definition: CharacterDefini
   }
   return {
     definition,
-    of: (player) => accessOf(player).read(player) as Frozen<Data>,
+    of: (player) => accessOf(player).read(player) as DeepReadonly<Data>,
     change(given: Seated | readonly Seated[], edit: (...data: never[]) => unknown) {
       const players = [given].flat()
       return players.length === 0 ? edit() : accessOf(players[0]).change(players, edit)

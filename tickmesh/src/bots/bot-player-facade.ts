@@ -2,6 +2,7 @@
 import type { FrameView, Room } from '@tickmesh/client'
 import {
   type AnswerOf,
+  type DeepReadonly,
   type Game,
   NetError,
   type NetErrorCode,
@@ -13,6 +14,7 @@ import type { ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/i
 import { failedState, type RequestState, WAITING } from '../client-state/request-state.ts'
 import type { BotEnvironment } from './bot-environment.ts'
 import type { BotPlayer } from './define-bots.ts'
+import { ownAttributesOf } from './own-attributes.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -66,8 +68,8 @@ export class BotPlayerFacade<S extends Shape> implements BotPlayer<S> {
     return this.room.seat
   }
 
-  get attributes(): Readonly<S['playerAttributes']> {
-    return this.room.players.get(this.seat)?.attributes ?? (this.#game.playerAttributes as S['playerAttributes'])
+  get attributes(): DeepReadonly<S['playerAttributes']> {
+    return ownAttributesOf(this.room, this.seat, this.#game)
   }
 
   get seconds(): number {

@@ -1,6 +1,6 @@
 import type { FrameView, Room } from '@tickmesh/client'
 import type { Room as RulesRoom } from '@tickmesh/server/rules'
-import type { AnswerOf, Game, InputSample, RequestOptions, Seat, Shape } from '@tickmesh/shared'
+import type { AnswerOf, DeepReadonly, Game, InputSample, RequestOptions, Seat, Shape } from '@tickmesh/shared'
 import { checkOptions, type ReceivedValues, type RequestName, type SentValues } from '@tickmesh/shared/internal'
 import type { RequestState } from '../client-state/request-state.ts'
 
@@ -17,7 +17,7 @@ export interface BotPlayer<S extends Shape> {
   /** The room's level and attributes, this bot's view of its state, and all players with theirs, as on a client: `room.attributes.turn`. */
   readonly room: Pick<Room<S>, 'id' | 'tick' | 'attributes' | 'state' | 'players' | 'level' | 'team' | 'isTeammate'>
   /** This bot's own attributes. Those of the room are `room.attributes`. */
-  readonly attributes: Readonly<S['playerAttributes']>
+  readonly attributes: DeepReadonly<S['playerAttributes']>
   readonly seat: Seat
   /** A number that differs between the bots of a room, from 0. */
   readonly index: number

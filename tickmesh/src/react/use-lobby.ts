@@ -116,10 +116,10 @@ export function useChat(lobby: Lobby | undefined, channel: string): readonly Lob
   })
 }
 
-const NO_ROOMS: readonly LobbyRoom[] = []
-const NO_PEOPLE: readonly LobbyPerson[] = []
-const NO_LINES: readonly LobbyLine[] = []
-const NO_COUNTS: Lobby['counts'] = { rooms: 0, players: 0 }
+const NO_ROOMS: readonly LobbyRoom[] = /* @__PURE__ */ Object.freeze([])
+const NO_PEOPLE: readonly LobbyPerson[] = /* @__PURE__ */ Object.freeze([])
+const NO_LINES: readonly LobbyLine[] = /* @__PURE__ */ Object.freeze([])
+const NO_COUNTS: Lobby['counts'] = /* @__PURE__ */ Object.freeze({ rooms: 0, players: 0 })
 
 const onConnection = (from: Lobby, changed: () => void) => from.onConnection(changed)
 const onOutdated = (from: Lobby, changed: () => void) => from.onOutdated(changed)

@@ -12,7 +12,15 @@ import {
   type RoomPlayer,
 } from '@tickmesh/client'
 import { TravelFollower } from '@tickmesh/client/journey'
-import { type Game, type NetError, type PlainOf, retryOf, type Shape, toPlain } from '@tickmesh/shared'
+import {
+  type DeepReadonly,
+  type Game,
+  type NetError,
+  type PlainOf,
+  retryOf,
+  type Shape,
+  toPlain,
+} from '@tickmesh/shared'
 import { checkOptions } from '@tickmesh/shared/internal'
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { reuseEqualParts } from '../client-state/reuse-equal-parts.ts'
@@ -155,16 +163,18 @@ const followConnection = (room: AnyRoom, changed: () => void) => room.onConnecti
 const readConnected = (room: AnyRoom | undefined) => room?.connection.state !== 'reconnecting'
 
 /** Returns the room's attributes, which the server logic (`rules`) sets. Undefined until the room is joined. */
-export function useAttributes<S extends Shape>(room: Room<S>): Readonly<S['roomAttributes']>
-export function useAttributes<S extends Shape>(room: Room<S> | undefined): Readonly<S['roomAttributes']> | undefined
-export function useAttributes<S extends Shape>(room: Room<S> | undefined): Readonly<S['roomAttributes']> | undefined {
+export function useAttributes<S extends Shape>(room: Room<S>): DeepReadonly<S['roomAttributes']>
+export function useAttributes<S extends Shape>(room: Room<S> | undefined): DeepReadonly<S['roomAttributes']> | undefined
+export function useAttributes<S extends Shape>(
+  room: Room<S> | undefined,
+): DeepReadonly<S['roomAttributes']> | undefined {
   return useExternalValue(room, followAttributes, readAttributes<S>)
 }
 
 /** Returns all players and their attributes, in seat order. Empty until the room is joined. */
 export function usePlayers<S extends Shape>(room: Room<S> | undefined): readonly RoomPlayer<S['playerAttributes']>[] {
   const players = useExternalValue(room, followAttributes, readPlayers<S>)
-  return useMemo(() => [...(players?.values() ?? [])], [players])
+  return useMemo(() => Object.freeze([...(players?.values() ?? [])]), [players])
 }
 
 const followAttributes = (room: Pick<Room<Shape>, 'onAttributes'>, changed: () => void) => room.onAttributes(changed)

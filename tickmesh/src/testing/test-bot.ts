@@ -1,5 +1,5 @@
 /** One bot of a test match, to look at what it sees and does. */
-import type { EntityName, Game, InputSample, Seat, Shape } from '@tickmesh/shared'
+import type { DeepReadonly, EntityName, Game, InputSample, Seat, Shape } from '@tickmesh/shared'
 import type { BotPlayer } from '../bots/define-bots.ts'
 import { type EntityState, entityStates, ownState } from './entity-state.ts'
 
@@ -21,7 +21,7 @@ export class TestBot<S extends Shape> {
   }
 
   /** This bot's own attributes. */
-  get attributes(): Readonly<S['playerAttributes']> {
+  get attributes(): DeepReadonly<S['playerAttributes']> {
     return this.#player.attributes
   }
 

@@ -1,8 +1,19 @@
 /** One player of a test match: a real client with virtual time, and the inputs that the test gives it. */
 
 import type { JoinOptions, Room } from '@tickmesh/client'
-import type { AnswerOf, EntityName, Game, InputSample, RecordOf, RequestOptions, Seat, Shape } from '@tickmesh/shared'
+import type {
+  AnswerOf,
+  DeepReadonly,
+  EntityName,
+  Game,
+  InputSample,
+  RecordOf,
+  RequestOptions,
+  Seat,
+  Shape,
+} from '@tickmesh/shared'
 import type { PressArguments, PressKeys, ReceivedValues, RequestName, SentValues } from '@tickmesh/shared/internal'
+import { ownAttributesOf } from '../bots/own-attributes.ts'
 import { type EntityState, entityStates, inStableOrder, ownState } from './entity-state.ts'
 import type { InterruptibleConnection } from './interruptible-connection.ts'
 import type { MultiRoomTestPlayer, RoomVisit } from './multi-room-test-player.ts'
@@ -77,8 +88,8 @@ export class TestPlayer<S extends Shape> {
   }
 
   /** This player's own attributes, as its client knows them. Those of the room are `room.attributes`. */
-  get attributes(): Readonly<S['playerAttributes']> {
-    return this.room.players.get(this.seat)?.attributes ?? (this.#game.playerAttributes as S['playerAttributes'])
+  get attributes(): DeepReadonly<S['playerAttributes']> {
+    return ownAttributesOf(this.room, this.seat, this.#game)
   }
 
   /** Holds inputs until they change: `ann.hold({ move: { x: 1, y: 0 } })`. Inputs that you leave out stay as they are. */
