@@ -246,7 +246,7 @@ it.each([
   ['is async', () => Promise.reject(new Error('late')), 'is not a plain object'],
   ['returns a cycle', () => ((cycle) => Object.assign(cycle, { cycle }))({}), 'the result of `view`'],
   ['returns too much', () => ({ list: new Array(20).fill('x'.repeat(10_000)) }), 'at most 131072'],
-])('a view function that %s sends nothing, and is logged', async (_, wrong, problem) => {
+])('a view function that %s disconnects the client until it works, and is logged', async (_, wrong, problem) => {
   const state = defineState({ initial, view: (state, player) => (state.day === 1 ? wrong : view)(state, player) })
   const { lab, join, lines, core } = village(
     ({ state }) => Object.assign(state, { day: state.day + 1, lines: [{ text: 'b' }, { text: 'a' }] }),
@@ -257,14 +257,15 @@ it.each([
   await lab.run(300)
   expect([views().length, core().forRules.state.day]).toEqual([1, 1])
   expect(lines.find(({ event }) => event === 'view-failed')?.message).toContain(problem)
-  room.send('act', { what: 0 })
-  await lab.run(300)
+  expect(room.connection.state).toBe('reconnecting')
+  core().forRules.call(() => void core().forRules.state.day++)
+  await lab.run(3_000)
   expect(room.state).toMatchObject({ day: 2, chat: [{ text: 'b' }, { text: 'a' }] })
 })
 
-it('a view function that fails from the start lets players and spectators in', async () => {
+it('a view function that fails from the start lets no player in', async () => {
   const { join, lines } = village(() => {}, { state: defineState({ initial, view: () => JSON.parse('{') }) })
-  expect([(await join()).room.state, (await join({ spectateMs: 0 })).room.state]).toEqual([{}, {}])
+  await expect(join()).rejects.toMatchObject({ code: 'INTERNAL' })
   expect(lines.map(({ event }) => event)).toContain('view-failed')
 })
 

@@ -90,6 +90,13 @@ describe('the simulation of recovery', () => {
     expect(result.throws?.[count]).toBeGreaterThan(0)
   })
 
+  it('keeps all seats on shards through the rollback of a release whose views throw', LONG, async () => {
+    const features = [...THROWING, 'views'] as const
+    const result = await runSimulation({ seed: 2, shards: 3, minutes: 0.25, faults: [], features })
+    expect(result.violations, result.lastEvents.join('\n')).toEqual([])
+    expect(result.throws?.holds).toBeGreaterThan(0)
+  })
+
   it.each([50, 4_000])('pays for an end if its shard dies, and is back after %i ms', LONG, async (backMs) => {
     const { violations, payouts } = await runSimulation({
       ...{ seed: 1, shards: 3, minutes: 0.3, faults: [], features: PAYING.features },

@@ -134,6 +134,7 @@ export class Admission {
     this.bans.refuse(player.who.identity)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
     refuseOldLevel(hello, room)
+    room.notifier.changes.views?.refuseIfFailing(player)
     // A player who is still joining gets no welcome yet, in whatever form its client shows the join secret.
     if (hello.joinSecret !== undefined || !player.seated) return this.resumeJoin(place, hello, link, budget)
     // A hello can wait for seconds until its room is here. The client may have given it up, and come back another way.
@@ -173,6 +174,7 @@ export class Admission {
   ): Participant {
     refuseOtherGame(hello.game, room.id, room.match.game.id)
     this.runner.recovery?.refuseIfHeld(room, hello, false)
+    room.notifier.changes.views?.refuseIfFailing(player)
     const place = this.resumeTokens.passOn(player, hello)
     place.guest = grant.guest
     // A seat that was reserved for this join is not needed, unless it is the player's own.
@@ -205,6 +207,7 @@ export class Admission {
 
   /** Lets a new client continue as a player of a resumed match. */
   private takeOver(room: ServerRoom, player: ServerPlayer, hello: HelloMessage, link: Link): Participant {
+    room.notifier.changes.views?.refuseIfFailing(player)
     player.connection.client = this.clientOf(hello, room.match.game)
     room.seats.resume(player, link)
     return new PlayerMessageHandler(room.parts, player, room.id, false)

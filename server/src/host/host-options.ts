@@ -237,7 +237,7 @@ export interface HostCounts {
   readonly turnedAway?: number
   /** How often a room's code has thrown, or was blamed for a crash. */
   readonly roomFailures?: number
-  /** @internal How many of these throws were those of a timer, step, command or `onTick`. */
+  /** @internal How many of these throws were those of a timer, step, command, player's view or `onTick`. */
   readonly droppedCulprits?: number
   /** @internal How often an interest function has thrown. */
   readonly interestErrors?: number

@@ -379,7 +379,7 @@ export class RoomRunner {
       lifecycle.setBlocked('database', true)
       this.options.saves?.verify(saves.run, replica.stateTables, () => lifecycle.setBlocked('database', false))
     }
-    this.recovery?.arrived(room, replica, cluster.crash)
+    this.recovery?.arrived(room, cluster.crash)
     return room
   }
 
@@ -408,6 +408,8 @@ export class RoomRunner {
       (room.seats.reconnecting.missing.size === 0 || this.parts.preMigration.count(id) > 0)
     const waitMs = cluster.isRestarted === true ? RESTART_WAIT_MS : undefined
     if (!resumesNow) room.lifecycle.waitForPlayers(replica.isUpgraded ? RELOAD_WAIT_MS : waitMs)
+    // The views of the players who have connected in advance may fail, and that must count against a new release.
+    if (cluster.isRewound !== true) this.recovery?.noteDeploy(replica)
     this.parts.preMigration.enter(id)
     if (resumesNow) room.lifecycle.goOn()
     return room

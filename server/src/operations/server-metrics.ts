@@ -208,7 +208,7 @@ function hostMetrics({
     ],
     [
       'tickmesh_culprits_dropped_total',
-      'How often a timer, step, command or onTick threw, and was undone.',
+      "How often a timer, step, command, onTick or player's view threw.",
       counts.droppedCulprits ?? 0,
     ],
     ['tickmesh_interest_errors_total', 'How often an interest function threw.', counts.interestErrors ?? 0],

@@ -22,8 +22,8 @@ export interface StateDefinition<State = unknown, View = unknown> {
    * Returns what a player sees: an object of plain data. `viewer` is undefined for a spectator. The result must depend
    * only on the arguments. Without this function, clients get nothing.
    *
-   * It sees only the results of calls. If it throws, the client keeps its last view. A client has a change before the
-   * response to its request. Spectators get their view after their delay.
+   * It sees only the results of calls. If it throws, that client is disconnected until its view works again. A client
+   * has a change before the response to its request. Spectators get their view after their delay.
    */
   view?(state: Readonly<State>, viewer: Viewer | undefined): View
   /**

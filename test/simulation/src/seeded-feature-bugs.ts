@@ -173,7 +173,8 @@ export const FEATURE_MISTAKES: readonly SeededBug[] = [
         function (this: StateViews, player) {
           const before = this.sentTo(player)
           real.call(this, player)
-          if (this.sentTo(player) !== before) player.connection.send(this.whole(player))
+          const whole = this.sentTo(player) === before ? undefined : this.whole(player)
+          if (whole !== undefined) player.connection.send(whole)
         },
     ),
     features: ['views', 'rest'],

@@ -5,7 +5,8 @@
  * 1. Each room fails once. Its players must be back soon.
  * 2. A step of each room throws once. No player may have to reconnect. Just after a deploy, a bug in three rooms points to
  *    the release, so a server may hold a room instead. Its players must then be back after a fix.
- * 3. With `keepMatches`, a release keeps throwing, or crashes past the limit. All matches must play on after its rollback.
+ * 3. With `keepMatches`, a release keeps throwing in its steps or views, or crashes past the limit. All matches must play
+ *    on after its rollback.
  */
 import type { FeatureChoice } from './game/feature-names.ts'
 import { comesTrue, passUntil } from './pass-time.ts'
@@ -98,12 +99,14 @@ export async function runThrowTrials(stage: RunFeatureContext, seed: number, hos
   const goodPatch = machines[0]?.patch ?? 0
   const kind = (['throws at once', 'throws later', 'crashes'] as const)[Math.floor(seed / 3) % 3]
   failures.counts.rollbackTrials++
-  if (kind === 'throws at once') failures.badPatch = PATCHES.bad
+  // A view runs only after a change or a welcome, so it cannot begin to throw at a chosen time.
+  const isInViews = kind === 'throws at once' && stage.has('views') && seed % 2 === 0
+  if (kind === 'throws at once') failures[isInViews ? 'badViewPatch' : 'badPatch'] = PATCHES.bad
   await hosting.deployPatch(PATCHES.bad)
   await passUntil(time, time.now() + GOOD_MS)
   if (kind === 'crashes' && hosting.crashLoop !== undefined) await hosting.crashLoop()
   else {
-    failures.badPatch = PATCHES.bad
+    if (!isInViews) failures.badPatch = PATCHES.bad
     await expect('failing room is not suspended', SUSPENDED_MS, () => rooms.every(isHeld))
   }
   const hasPlayedOn = playsOn()

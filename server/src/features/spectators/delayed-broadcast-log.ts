@@ -6,11 +6,11 @@
 import { type AttributePatch, afterPatch, applyPatch, copyPlain, type PlainObject } from '@tickmesh/shared/internal'
 import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
 import type { KnownPlayer } from '../../room/players/player-list.ts'
-import type { ViewChange } from '../../room/players/state-views.ts'
+import type { SpectatorViewChange } from '../../room/players/state-views.ts'
 
 export interface KnownState {
   /** Undefined before the first view of the private state. */
-  view?: Readonly<PlainObject> | undefined
+  view?: Readonly<PlainObject> | 'failed' | undefined
   readonly room: PlainObject
   readonly players: Map<number, KnownPlayer>
 }
@@ -24,7 +24,7 @@ interface Broadcast {
   /** True for a message that the game defines. */
   readonly isMessage: boolean
   /** Set if it changes the spectators' view. Whole views would take memory that the log's limit does not count. */
-  readonly view?: ViewChange
+  readonly view?: SpectatorViewChange
 }
 
 export const MAX_SAID_MESSAGES = 16_384
@@ -51,8 +51,9 @@ export class DelayedBroadcastLog {
     if (isMessage) this.said++
   }
 
-  addView(tick: number, view: ViewChange): void {
-    this.push({ tick, bytes: view.bytes, change: undefined, said: this.said, isMessage: false, view })
+  addView(tick: number, view: SpectatorViewChange): void {
+    const bytes = view === 'failed' ? new Uint8Array() : view.bytes
+    this.push({ tick, bytes, change: undefined, said: this.said, isMessage: false, view })
   }
 
   private push(entry: Broadcast): void {
@@ -121,8 +122,9 @@ export class DelayedBroadcastLog {
   }
 }
 
-function applyView(state: KnownState, { patch, isWhole }: ViewChange): void {
-  state.view = afterPatch(isWhole ? {} : state.view, patch) as PlainObject | undefined
+function applyView(state: KnownState, change: SpectatorViewChange): void {
+  if (change === 'failed') state.view = change
+  else state.view = afterPatch(change.isWhole ? {} : state.view, change.patch) as PlainObject | undefined
 }
 
 function applyChange({ room, players }: KnownState, change: BroadcastChange): void {

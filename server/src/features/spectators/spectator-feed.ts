@@ -31,6 +31,7 @@ import type { BroadcastChange } from '../../room/players/attribute-changes.ts'
 import { ServerPlayer } from '../../room/players/player.ts'
 import { joinPlayers, knownPlayer, partsOf } from '../../room/players/player-list.ts'
 import type { Newcomer } from '../../room/players/resume-token.ts'
+import { VIEW_FAILED } from '../../room/players/state-views.ts'
 import { TREND_TICKS } from '../../room/snapshots/baseline-selector.ts'
 import { type MotionMismatchListener, Replication } from '../../room/snapshots/replication.ts'
 import { DelayBuffer } from './delay-buffer.ts'
@@ -234,8 +235,7 @@ export class SpectatorFeed {
   continueAfter(tick: number, attributes: Readonly<PlainObject>, players: readonly ServerPlayer[]): void {
     this.firstTick = tick
     this.keep(tick)
-    const view = this.notifier.changes.views?.wholeForSpectators()
-    if (view !== undefined) this.log.addView(tick, view)
+    this.notifier.changes.views?.tellSpectators((change) => this.log.addView(tick, change))
     const known = players.filter(({ seated }) => seated).map((player) => [player.seat, knownPlayer(player)] as const)
     for (const [at, part] of partsOf(known).entries()) {
       const change = { ...(at === 0 && { room: { set: attributes } }), ...joinPlayers(part) }
@@ -396,6 +396,7 @@ export class SpectatorFeed {
     const first = Math.max(said, log.saidBefore(log.first))
     const standby = this.finale === undefined ? options.standby?.urls : undefined
     const view = state.view ?? this.notifier.changes.views?.beforeFirstTick()
+    if (view === 'failed') return connection.end(VIEW_FAILED)
     const place = {
       ...(standby?.length && { standby }),
       ...(view && { sendsView: true }),

@@ -4,6 +4,7 @@ import { readInputHead } from '@tickmesh/shared/internal'
 import type { GameCodecs } from '../../room/connection/game-codecs.ts'
 import { acknowledgeByPing } from '../../room/connection/snapshot-ack-tracker.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import { VIEW_FAILED } from '../../room/players/state-views.ts'
 import type { Participant } from '../../room/seats/connection-handler-api.ts'
 import type { Replication } from '../../room/snapshots/replication.ts'
 import type { DelayedBroadcastLog } from './delayed-broadcast-log.ts'
@@ -63,8 +64,10 @@ export class Spectator implements Participant {
   receive(log: DelayedBroadcastLog, seen: number): void {
     const { connection } = this.player
     if (this.nextEntry < log.first) return connection.end(MISSED)
-    for (let entry = log.at(this.nextEntry, seen); entry !== undefined; entry = log.at(++this.nextEntry, seen))
+    for (let entry = log.at(this.nextEntry, seen); entry !== undefined; entry = log.at(++this.nextEntry, seen)) {
+      if (entry.view === 'failed') return connection.end(VIEW_FAILED)
       connection.send(entry.bytes)
+    }
   }
 
   welcomeReceived(): void {}

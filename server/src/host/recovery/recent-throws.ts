@@ -11,7 +11,12 @@ const CONSTANT = { throws: 5, ticks: 64 }
 const WIDE = { culprits: 10, seconds: 60 }
 
 export function isOfTick(call: ThrownCall): boolean {
-  return OF_TICKS.has(kindOf(call))
+  return OF_TICKS.has(kindOf(call)) || isViewOfPlayer(call)
+}
+
+/** Without `player`, it is the view of spectators or of a joining client. */
+function isViewOfPlayer(call: ThrownCall): boolean {
+  return kindOf(call) === 'state' && call.player !== undefined
 }
 
 interface Moment {
@@ -29,6 +34,8 @@ export class RecentThrows {
 
   /** Returns whether the room keeps throwing in this function. */
   add(call: ThrownCall, { tick, tickRate, people }: Moment): boolean {
+    // A view runs again only after a change, and its player is locked out until then.
+    if (isViewOfPlayer(call)) return true
     const { name, player } = call
     const isOfRoom = name === 'onTick' || name === 'step'
     const culprits: Culprits = this.#ofFunction.get(name) ?? new Map()

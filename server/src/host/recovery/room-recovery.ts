@@ -164,9 +164,13 @@ export class RoomRecovery {
     return this.#host.effectKeys
   }
 
-  /** Call this when a room has been restored from another process's copy. */
-  arrived(room: ServerRoom, { head, isUpgraded }: RoomReplica, crash: Crash | undefined): void {
+  /** Learns from another process's copy whether this code is new. */
+  noteDeploy({ head, isUpgraded }: RoomReplica): void {
     this.deploys.arrived(head, isUpgraded, this.#wallMs)
+  }
+
+  /** Call this when a room has been restored from another process's copy. */
+  arrived(room: ServerRoom, crash: Crash | undefined): void {
     const { state, action } = this.#decide(room, { name: 'arrived', crash: crash?.kind }, STORED)
     if (action === 'enter') {
       this.failures++

@@ -20,14 +20,14 @@ export interface UndoneCallOptions {
 interface RoomThrows {
   readonly recent: RecentThrows
   readonly reported: RepeatFilter
-  /** When a step, command, timer or `onTick` has last thrown. */
+  /** When a step, command, timer, player's view or `onTick` has last thrown. */
   lastMs: number
 }
 
 export class UndoneCalls {
   /** Without those of interest functions. */
   count = 0
-  /** How many of them were steps, commands, timers or `onTick`. */
+  /** How many of them were steps, commands, timers, players' views or `onTick`. */
   countOfTicks = 0
   readonly #options: UndoneCallOptions
   readonly #rooms: { readonly size: number }
@@ -64,7 +64,7 @@ export class UndoneCalls {
     return (keepsThrowing && this.#isNewBug(`constant ${bug}`)) || hitsManyRooms
   }
 
-  /** Whether a step, command, timer or `onTick` of the room has thrown lately. */
+  /** Whether a step, command, timer, player's view or `onTick` of the room has thrown lately. */
   isFailing(room: ServerRoom): boolean {
     const lastMs = this.#ofRoom.get(room)?.lastMs ?? Number.NEGATIVE_INFINITY
     return this.#options.timer.nowMs() - lastMs < RECOVERED_SECONDS * 1000

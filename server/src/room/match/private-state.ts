@@ -133,6 +133,11 @@ export class PrivateState implements StateOwner {
     return this.#drafts.committed.value
   }
 
+  /** Like `now`, with the changes of the open call, once its transaction has run `finish`. */
+  get current(): object {
+    return this.#drafts.current
+  }
+
   /** What the rules read and change. The functions of `interest` read it for each viewer and entity, so they get no proxy. */
   get draft(): object {
     return phase.isInInterest ? this.#drafts.current : this.#drafts.draft

@@ -78,8 +78,10 @@ export class RoomNotifier {
     const graceMs = this.parts.graces.of(player.id)
     const urls = standby?.urls ?? []
     const { connection, who, messages } = player
+    const { views } = this.changes
+    const view = views?.whole(player)
+    if (views !== undefined && view === undefined) return
     const roster = this.changes.roster(tick, player)
-    const view = this.changes.views?.whole(player)
     const keeps = back?.keepsToken === true
     if (keeps) who.pass?.keepSecret()
     const maxInputWaitMs = inputWaitMsOf(match.game, this.options)

@@ -1,8 +1,8 @@
 /**
  * Sends each client the changes of its view of the private state. A message depends only on the values of two views of
- * that client, and there is none if they are equal.
+ * that client, and there is none if they are equal. A client whose view fails is not connected.
  */
-import { NetError, type Viewer } from '@tickmesh/shared'
+import { type CloseReason, NetError, type Viewer } from '@tickmesh/shared'
 import {
   type AttributePatch,
   diffViews,
@@ -18,11 +18,23 @@ import type { ServerPlayer } from './player.ts'
 
 type View = Readonly<PlainObject>
 
-/** The view that a client has, and the state and team for which `view` was called last. */
+/** What a client learns if its view fails. It tries to connect again, and ends with this reason if it gives up. */
+export const VIEW_FAILED: CloseReason = {
+  code: 'INTERNAL',
+  message: 'The game has an error, so it cannot show you the match. Try again in a minute.',
+}
+
+/** What the rules learn. The player keeps its seat for this code. */
+const LOST_TO_VIEW: CloseReason = { code: 'CONNECTION_LOST', message: "The player's `view` has failed." }
+
+/** `view` has thrown the `cause`, or has returned something that is refused. */
+export class ViewFailure extends Error {}
+
 interface Shown {
-  view: View
-  state: object | undefined
-  team?: number | undefined
+  /** The view that the client has. Undefined before its first, and for spectators after a failure. */
+  sent?: View | undefined
+  /** The newest call of `view`. */
+  call?: { readonly state: object; readonly team: number | undefined; readonly result: View | ViewFailure }
 }
 
 export interface ViewChange {
@@ -32,17 +44,20 @@ export interface ViewChange {
   readonly isWhole: boolean
 }
 
+/** From `failed` on, spectators have no view, until a whole one follows. */
+export type SpectatorViewChange = ViewChange | 'failed'
+
 /** Gets the error of a view function. `player` is undefined for the spectators' view. */
 type ViewFailed = (error: unknown, player: ServerPlayer | undefined) => void
 
 export class StateViews {
   /** Set in a room that allows spectators. */
-  onSpectatorChange: ((change: ViewChange) => void) | undefined = undefined
+  onSpectatorChange: ((change: SpectatorViewChange) => void) | undefined = undefined
   readonly #state: PrivateState
   readonly #players: readonly ServerPlayer[]
   readonly #onFailed: ViewFailed
   readonly #shown = new WeakMap<ServerPlayer, Shown>()
-  readonly #ofSpectators: Shown = { view: {}, state: undefined }
+  readonly #ofSpectators: Shown = {}
   readonly #initial: View
   readonly #differences: SharedDifferences = new Map()
   #toldAll: object | undefined
@@ -54,86 +69,115 @@ export class StateViews {
     this.#onFailed = onFailed
   }
 
-  /** Returns the message that follows a player's welcome. */
-  whole(player: ServerPlayer): Uint8Array {
-    const shown = this.#shown.get(player) ?? { view: {}, state: undefined }
-    this.#shown.set(player, shown)
-    this.#update(shown, player)
-    return packWholeView(shown.view)
+  /** Throws a `ViewFailure`. Call this before `onJoin` commits, so that the throw undoes the join. */
+  checkNewcomer(player: ServerPlayer): void {
+    const result = this.#resultFor(this.#shownTo(player), player, this.#state.current)
+    if (result instanceof ViewFailure) throw result
+  }
+
+  /** Throws a NetError if a player who wants to return to its seat has no view. */
+  refuseIfFailing(player: ServerPlayer): void {
+    if (player.seated && this.#viewFor(this.#shownTo(player), player) === undefined)
+      throw new NetError(VIEW_FAILED.code, VIEW_FAILED.message, '')
+  }
+
+  /** Returns the message that follows a player's welcome. If there is none, it has disconnected the player. */
+  whole(player: ServerPlayer): Uint8Array | undefined {
+    const shown = this.#shownTo(player)
+    shown.sent = this.#viewFor(shown, player)
+    return shown.sent === undefined ? void disconnect(player) : packWholeView(shown.sent)
   }
 
   /** The newest view that a player was sent. */
   sentTo(player: ServerPlayer): View | undefined {
-    return this.#shown.get(player)?.view
+    return this.#shown.get(player)?.sent
   }
 
   tell(player: ServerPlayer): void {
     const { seated, presence, connection } = player
     // The rules may have removed all that `view` needs for a player who leaves.
     if (!seated || presence.state !== 'here' || connection.isEnding || connection.welcome === 'missing') return
-    const shown = this.#shown.get(player)
-    const change = shown && this.#change(shown, player)
+    const shown = this.#shownTo(player)
+    const view = this.#viewFor(shown, player)
+    if (view === undefined) return disconnect(player)
+    const change = this.#changeTo(view, shown)
     if (change !== undefined) connection.send(change.bytes)
   }
 
   tellAll(): void {
-    if (this.#toldAll === this.#state.now && !this.#hasTeamChanged()) return
+    const hasStateChanged = this.#toldAll !== this.#state.now
+    if (!hasStateChanged && !this.#isAnyOutdated()) return
     this.#toldAll = this.#state.now
     for (const player of this.#players) this.tell(player)
-    this.#tellSpectators()
+    if (hasStateChanged) this.tellSpectators()
     if (this.#differences.size > 0) this.#differences.clear()
   }
 
-  #hasTeamChanged(): boolean {
+  #isAnyOutdated(): boolean {
     for (let i = 0; i < this.#players.length; i++) {
       const player = this.#players[i] as ServerPlayer
       const shown = this.#shown.get(player)
-      if (shown !== undefined && !Object.is(shown.team, player.forRules.team)) return true
+      if (shown?.call === undefined) continue
+      // `refuseIfFailing` may have called `view` for the new team, and has sent nothing.
+      const isUnsent = shown.call.result !== shown.sent && player.connection.isOpen
+      if (isUnsent || !Object.is(shown.call.team, player.forRules.team)) return true
     }
     return false
   }
 
-  #tellSpectators(): void {
-    if (this.onSpectatorChange === undefined) return
+  tellSpectators(onChange = this.onSpectatorChange): void {
+    if (onChange === undefined) return
     const shown = this.#ofSpectators
-    const change = shown.state === undefined ? this.wholeForSpectators() : this.#change(shown, undefined)
-    if (change !== undefined) this.onSpectatorChange(change)
-  }
-
-  /** Later changes for spectators build on this one. */
-  wholeForSpectators(): ViewChange {
-    this.#update(this.#ofSpectators, undefined)
-    const { view } = this.#ofSpectators
-    return { bytes: packWholeView(view), patch: { set: view }, isWhole: true }
+    const view = this.#viewFor(shown, undefined)
+    if (view === undefined) shown.sent = undefined
+    const change = view === undefined ? 'failed' : this.#changeTo(view, shown)
+    if (change !== undefined) onChange(change)
   }
 
   /** The view of a spectator whose delay reaches back before the match's first tick. */
-  beforeFirstTick(): View {
-    const shown = { view: {}, state: undefined }
-    this.#update(shown, undefined, this.#initial)
-    return shown.view
+  beforeFirstTick(): View | 'failed' {
+    return this.#viewFor({}, undefined, this.#initial) ?? 'failed'
   }
 
-  #change(shown: Shown, player: ServerPlayer | undefined): ViewChange | undefined {
-    const before = shown.view
-    this.#update(shown, player)
-    const patch = shown.view === before ? undefined : diffViews(before, shown.view, this.#differences)
-    return patch && { bytes: packViewPatch(before, shown.view, patch), patch, isWhole: false }
+  #shownTo(player: ServerPlayer): Shown {
+    const shown = this.#shown.get(player) ?? {}
+    this.#shown.set(player, shown)
+    return shown
   }
 
-  /** If `view` fails, the client keeps the view that it has. */
-  #update(shown: Shown, player: ServerPlayer | undefined, now = this.#state.now): void {
-    const { definition } = this.#state
+  #changeTo(view: View, shown: Shown): ViewChange | undefined {
+    const before = shown.sent
+    shown.sent = view
+    if (before === undefined) return { bytes: packWholeView(view), patch: { set: view }, isWhole: true }
+    const patch = view === before ? undefined : diffViews(before, view, this.#differences)
+    return patch && { bytes: packViewPatch(before, view, patch), patch, isWhole: false }
+  }
+
+  /** Reports a failure, and then returns undefined. */
+  #viewFor(shown: Shown, player: ServerPlayer | undefined, state: object = this.#state.now): View | undefined {
+    const result = this.#resultFor(shown, player, state)
+    return result instanceof ViewFailure ? void this.#onFailed(result.cause, player) : result
+  }
+
+  #resultFor(shown: Shown, player: ServerPlayer | undefined, state: object): View | ViewFailure {
     const team = player?.forRules.team
-    if (shown.state === now && Object.is(shown.team, team)) return
-    shown.state = now
-    shown.team = team
+    if (shown.call?.state !== state || !Object.is(shown.call.team, team))
+      shown.call = { state, team, result: this.#callView(state, player) }
+    return shown.call.result
+  }
+
+  #callView(state: object, player: ServerPlayer | undefined): View | ViewFailure {
     try {
-      shown.view = checkedView(ignoreRejection(definition.view?.(now, player && viewerOf(player))))
+      return checkedView(ignoreRejection(this.#state.definition.view?.(state, player && viewerOf(player))))
     } catch (error) {
-      this.#onFailed(explained(error, player === undefined), player)
+      return new ViewFailure('`view` has failed', { cause: explained(error, player === undefined) })
     }
   }
+}
+
+function disconnect({ connection }: ServerPlayer): void {
+  connection.endReason ??= LOST_TO_VIEW
+  connection.end(VIEW_FAILED)
 }
 
 function viewerOf({ forRules: { id, seat, identity, isBot, team } }: ServerPlayer): Viewer {

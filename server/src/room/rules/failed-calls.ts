@@ -24,7 +24,7 @@ interface Kind {
 const WAITS = 'after a wait that doubles with each throw, up to 10 s.'
 const HOOK: Kind = { event: 'hook-failed', outcome: 'The match continues.' }
 const STEP: Kind = { event: 'step-failed', outcome: `The match continues, and it runs again ${WAITS}` }
-const VIEW: Kind = { event: 'view-failed', outcome: 'The client keeps its last view until the state changes again.' }
+const VIEW: Kind = { event: 'view-failed', outcome: 'The client cannot be connected until its view works again.' }
 const KINDS: Readonly<Record<string, Kind>> = {
   messages: { event: 'message-rule-failed', outcome: 'The sender keeps its seat.', refusal: 'REQUEST_REFUSED' },
   onJoin: {

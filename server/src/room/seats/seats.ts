@@ -26,6 +26,7 @@ import { ServerPlayer } from '../players/player.ts'
 import type { PlayerTeams } from '../players/player-team.ts'
 import type { Newcomer } from '../players/resume-token.ts'
 import type { ReplicatedSession } from '../players/session-state.ts'
+import { ViewFailure } from '../players/state-views.ts'
 import type { HookRunner } from '../rules/hook-runner.ts'
 import { changeGrace } from './change-grace.ts'
 import { DisconnectedPlayers, type Disconnection } from './disconnected-players.ts'
@@ -351,7 +352,13 @@ export class Seats {
     this.showToRules(player)
     let result: unknown
     try {
-      result = hooks.transact(player, run, { onDurableChange: () => chargeJoin(player, match.transaction) })
+      result = hooks.transact(player, run, {
+        onDurableChange: () => chargeJoin(player, match.transaction),
+        finish: () => {
+          match.transaction.finish()
+          this.parts.notifier.changes.views?.checkNewcomer(player)
+        },
+      })
     } catch (error) {
       return this.refuse(player, error)
     }
@@ -366,7 +373,9 @@ export class Seats {
 
   private refuse(player: ServerPlayer, error: unknown): void {
     const reason = turnedAway(error)
-    this.parts.hooks.failed('onJoin', error, player)
+    // Any client can make its own join fail, so the report names no player, and holds no room.
+    if (error instanceof ViewFailure) this.parts.hooks.failed('state.view', error.cause, undefined, JOIN_UNDONE)
+    else this.parts.hooks.failed('onJoin', error, player)
     this.pendingJoins.remove(player)
     this.undoEntry(player)
     player.presence.state = 'gone'
@@ -516,6 +525,7 @@ function maxKeptMsOf({ input, who, connection }: ServerPlayer, isByServer: boole
   return isSilent ? longestMs : JOIN_RETRY_MS
 }
 
+const JOIN_UNDONE = { outcome: 'A joining player was refused, and its onJoin was undone.' }
 const NOT_BACK: CloseReason = {
   code: 'CONNECTION_LOST',
   message:

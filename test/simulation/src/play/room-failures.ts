@@ -13,7 +13,14 @@ export const FAILURE = 'a simulated failure'
 const KEEPS_FAILING = 3
 /** After a deploy, this many throws in a room's ticks, or rooms with such throws, may point to the release. */
 const MANY = { throws: 5, rooms: 3 }
-const UNDONE_EVENTS = ['hook-failed', 'step-failed', 'message-rule-failed', 'join-rule-failed', 'interest-failed']
+const UNDONE_EVENTS = [
+  'view-failed',
+  'hook-failed',
+  'step-failed',
+  'message-rule-failed',
+  'join-rule-failed',
+  'interest-failed',
+]
 
 type ThrowingProcess = Readonly<Record<'index' | 'boot' | 'patch', number> & { build: string | undefined }>
 export type ThrowPlace = keyof RoomFailures['undoneCounts']
@@ -24,6 +31,8 @@ export class RoomFailures {
   readonly undoneCounts = { onTick: 0, steps: 0, commands: 0, timers: 0, interest: 0, messages: 0, joins: 0, leaves: 0 }
   /** The heroes' steps in all rooms throw on the servers with this patch. */
   badPatch: number | undefined
+  /** The views of all players throw on the servers with this patch. */
+  badViewPatch: number | undefined
   /** Each of these rooms fails in its next tick. */
   readonly doomed = new Set<string>()
   /** A hero's next step in each of these rooms throws. */
@@ -76,7 +85,12 @@ export class RoomFailures {
   }
 
   /** Returns the error that a call of the game is about to throw. */
-  undone({ index, boot, patch, build }: ThrowingProcess, room: string, place: ThrowPlace): Error {
+  undone({ index, boot, patch, build }: ThrowingProcess, room: string, place: ThrowPlace | 'views'): Error {
+    if (place === 'views') {
+      // One such throw keeps a player out, and may hold its room.
+      for (const matches of [this.#refusing, this.#suspects]) matches.add(this.#keyOf(room))
+      return new Error(`${BUG} in a view`)
+    }
     this.undoneCounts[place]++
     if (place === 'joins') this.#refusing.add(this.#keyOf(room))
     const mayBeNew = patch > 0 || build !== undefined || this.badPatch !== undefined

@@ -5,7 +5,7 @@
  * - A page never has the note of another player, or a line of another team. Twins show that it gets no byte for them.
  * - A view is never ahead of the attributes. After the faults, each page has the view of its room's state.
  */
-import { defineState } from '@tickmesh/shared'
+import { defineState, type Viewer } from '@tickmesh/shared'
 import { equalPlain } from '@tickmesh/shared/internal'
 import type { ClientSession } from '../../play/client-session.ts'
 import { differs, type MakeFeature } from '../feature.ts'
@@ -14,13 +14,15 @@ import { indexOf, upTo } from './core.ts'
 
 const CONFIDE_MS = { usual: 1_500, calm: 6_000 }
 
+function view({ presses, recent, players, lines, loot }: Readonly<SimState>, player: Viewer | undefined): SimView {
+  const me = player && players[player.id]
+  const chat = lines.filter(({ team }) => team === me?.team).map(({ team, secret }) => ({ team, text: `${secret}` }))
+  return { presses, recent, loot, me, chat }
+}
+
 const table = defineState<SimState, SimView>({
   initial: () => ({ presses: 0, recent: [], players: {}, lines: [], loot: 0 }),
-  view({ presses, recent, players, lines, loot }, player) {
-    const me = player && players[player.id]
-    const chat = lines.filter(({ team }) => team === me?.team).map(({ team, secret }) => ({ team, text: `${secret}` }))
-    return { presses, recent, loot, me, chat }
-  },
+  view,
 })
 
 function problemsOf({ room, index, isSpectator }: ClientSession): string[] {
@@ -38,8 +40,16 @@ function problemsOf({ room, index, isSpectator }: ClientSession): string[] {
 export const views: MakeFeature = (stage) => {
   const counts = { changes: 0 }
   return {
-    rules: () => ({
-      state: table,
+    rules: ({ machine, machine: { patch } }) => ({
+      state: {
+        ...table,
+        view(state, player) {
+          const { failures } = stage
+          if (player === undefined || patch !== failures.badViewPatch) return view(state, player)
+          // A view does not know its room, but this release fails in all of them.
+          throw stage.rooms.map((room) => failures.undone(machine, room, 'views'))[0]
+        },
+      },
       onTick({ id, state, attributes }) {
         for (const problem of differs('the state', [state.presses, state.loot], [attributes.presses, 0]))
           stage.accuse('state is unlike the attributes', `${id}: ${problem}`)
@@ -85,7 +95,7 @@ export const views: MakeFeature = (stage) => {
         const owner = stage.roomOf(room.id)
         const player = owner?.players.get(room.seat)
         if (owner === undefined || player === undefined) return []
-        return equalPlain(room.state, table.view?.(owner.state, player)) ? [] : `player ${index} has an outdated view`
+        return equalPlain(room.state, view(owner.state, player)) ? [] : `player ${index} has an outdated view`
       }),
     counts: () => counts,
   }
