@@ -7,6 +7,7 @@ export {
 export type { RoomFrame } from './api/room.ts'
 export { addStyle } from './browser/add-style.ts'
 export { realHost, takeFocus } from './browser/system-host.ts'
+export { wasReloaded } from './browser/was-reloaded.ts'
 export { readServerMessage } from './connection/read-server-message.ts'
 export { type CorrectionCount, topOwnCorrections } from './diagnostics/correction-counter.ts'
 export { InputAccumulator } from './input/input-accumulator.ts'

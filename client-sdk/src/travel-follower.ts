@@ -87,7 +87,7 @@ export class TravelFollower {
     const stored = this.#host.page?.read(this.#key)
     if (stored !== undefined) {
       const to: Travel = JSON.parse(stored)
-      const there = { ...asked, region, room: to.room, carried: to.options, overflow: false, retryMs: 0 }
+      const there = { ...asked, region, room: to.room, carried: to.options, overflow: false, retryMs: 0, create: true }
       const last = await this.#reach(
         to,
         ({ game, options }, call) => join(game, url, { ...there, ...options, ...call }),

@@ -187,7 +187,7 @@ describe('a lobby', () => {
     const shards = new Shards()
     const lobby = await shards.enter()
     const heard = shards.heard.length
-    expect(await codeOf(lobby.find('no room!'))).toBe('BAD_ARGUMENT')
+    expect(await codeOf(lobby.find('no/room'))).toBe('ROOM_NOT_FOUND')
     expect(await codeOf(lobby.joinParty('x'.repeat(13)))).toBe('BAD_ARGUMENT')
     expect(() => lobby.say('all', 'x'.repeat(301))).toThrow(/say.text/)
     expect(() => lobby.setFilter({ limit: 0 })).toThrow(/filter/)

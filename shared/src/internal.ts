@@ -205,16 +205,16 @@ export {
   CODE_LETTERS,
   codeWithoutRegion,
   codeWithRegion,
+  isCode,
   isRegionalCode,
   PARTY_CODE_LENGTH,
-  pastedPartyCode,
   ROOM_CODE_LENGTH,
 } from './names/join-code.ts'
+export { bareName, fragmentOf, pastedName, pastedPartyCode } from './names/pasted-name.ts'
 export { REGION_NAME, REGION_NAMES } from './names/region-name.ts'
 export {
   MAX_CHARACTERS_OF_LETTER,
   pastedCode,
-  pastedId,
   safeLetters,
   safeLine,
   withoutInvisible,

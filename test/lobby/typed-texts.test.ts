@@ -7,6 +7,17 @@ const PASTED: [string, (start: string, end: string) => string][] = [
   ['marks of direction', (start, end) => `\u202a${start}${end}\u202c`],
   ['a hyphen, in lower case', (start, end) => `${start}-${end}`.toLowerCase()],
   ['a dash', (start, end) => `${start} \u2013 ${end}`],
+  ['a full stop and quotes', (start, end) => `“${start}${end}”.`],
+  [
+    'full-width letters',
+    (start, end) => `${start}ー${end}。`.replace(/\w/g, (c) => String.fromCharCode(c.charCodeAt(0) + 0xfee0)),
+  ],
+  ['percent-encoding', (start, end) => `%22${start}%20${end}%22`],
+  ['a link around it', (start, end) => `(https://game.example/secret/#${start}${end}?utm_source=chat).`.toLowerCase()],
+  ['a link with a parameter around it', (start, end) => `https://game.example/?room=${start}${end}&lang=en`],
+  ['an invitation around its link', (start, end) => `Game #2 starts! game.example/#${start}${end}, see you there`],
+  ['an invitation around it', (start, end) => `Use ${start}${end} for our secret game.`],
+  ['a label before it', (start, end) => `Code: ${start} ${end}`],
 ]
 
 async function twoPlayers(count: number, name = 'Ada') {
@@ -29,6 +40,15 @@ describe.each([1, 2])('on %i shards, the lobby', (count) => {
     const { net, ada, bo } = await twoPlayers(count)
     for (const room of ['ABCDEF', 'abc-def']) await net.get(ada.create({ room }))
     expect((await net.get(bo.find(' abc-def\n'))).room).toBe('abc-def')
+  })
+
+  it('looks a room up without taking a seat', async () => {
+    const { net, ada, bo } = await twoPlayers(count)
+    const { room } = await net.get(ada.create({ code: true }))
+    for (let n = 0; n < 3; n++) expect(await net.get(bo.lookUp(room.toLowerCase()))).not.toHaveProperty('ticket')
+    expect((await net.get(bo.lookUp(`${room}.`))).room).toBe(room)
+    for (const text of ['ZZZZZZ', '', 'https://game.example/', '%E0%', '🐺', '.'.repeat(100_000)])
+      await expect(net.get(bo.lookUp(text))).rejects.toMatchObject({ code: 'ROOM_NOT_FOUND' })
   })
 
   it('cleans names and chat lines, and drops a line that shows nothing', async () => {

@@ -22,6 +22,7 @@ it('tickets and the lobby wake a room, and deleteWorld lets it begin anew', asyn
   }
   await expect(hall.find('main')).rejects.toMatchObject({ code: 'ROOM_NOT_FOUND' })
   expect(await visit(join(town, server.url))).toBe(0)
+  expect([(await hall.lookUp('main')).room, server.rooms.size]).toEqual(['main', 0])
   expect(await visit(join(town, await hall.find('main')))).toBe(1)
   expect(await visit(join(town, await hall.create({ room: 'main' })))).toBe(2)
   expect(await visit(join(town, server.url, { ticket: await server.reserve({ room: 'main', identity: 'ann' }) }))).toBe(

@@ -61,5 +61,6 @@ export {
   type Unsubscribe,
   watchCells,
 } from '@tickmesh/client'
-export { type RoomAddress, type RoomAddressOptions, roomAddress } from './client-state/room-in-url.ts'
+export { confirmLeave, type LeaveTexts } from './client-state/confirm-leave.ts'
+export { type RoomAddress, type RoomAddressOptions, roomAddress, roomOfLink } from './client-state/room-in-url.ts'
 export { type ShareResult, shareLink } from './client-state/share-link.ts'

@@ -2,7 +2,7 @@ import { vi } from 'vitest'
 
 /** A browser's address and history, without a browser. */
 export class Tab {
-  readonly location = { href: '' }
+  readonly location = { href: '', reload: vi.fn() }
   readonly #events = new EventTarget()
   readonly #addresses: string[]
   #at = 0
@@ -11,7 +11,12 @@ export class Tab {
     this.#addresses = [address]
     this.location.href = address
     vi.stubGlobal('location', this.location)
-    vi.stubGlobal('history', { pushState: (_state: unknown, _title: string, to: URL) => this.#push(to.href) })
+    vi.stubGlobal('history', {
+      pushState: (_state: unknown, _title: string, to: URL) => this.#push(to.href),
+      replaceState: (_state: unknown, _title: string, to: URL) => {
+        this.#addresses[this.#at] = this.location.href = to.href
+      },
+    })
     vi.stubGlobal('PopStateEvent', Event)
     for (const name of ['addEventListener', 'removeEventListener', 'dispatchEvent'] as const) {
       vi.stubGlobal(name, this.#events[name].bind(this.#events))

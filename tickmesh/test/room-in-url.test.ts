@@ -1,5 +1,5 @@
 import type { LobbyPlace } from 'tickmesh'
-import { roomAddress } from 'tickmesh/client'
+import { roomAddress, roomOfLink } from 'tickmesh/client'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { useRoomAddress } from '../src/react/index.ts'
 import { Tab } from './fake-tab.ts'
@@ -53,11 +53,25 @@ it('can keep the room in a parameter of the address', async () => {
   await expect.poll(() => page.now?.place).toBeUndefined()
 })
 
-it.for(['.', '!', ').', '...', ','])('ignores "%s" at the end of a link', (end) => {
-  new Tab(`https://party.example/#E4MESK${end}`)
-  expect(roomAddress().place?.room).toBe('E4MESK')
-  new Tab(`https://party.example/?room=den${end}`)
-  expect(roomAddress({ parameter: 'room' }).place?.room).toBe('den')
+it.for(['.', '!', ').', '...', ',', '%22', '”', '>', '%E3%80%82', '%20', '&fbclid=1'])(
+  'ignores "%s" at the end of a link',
+  (end) => {
+    new Tab(`https://party.example/#E4MESK${end}`)
+    expect(roomAddress().place?.room).toBe('E4MESK')
+    new Tab(`https://party.example/?room=den${end}`)
+    expect(roomAddress({ parameter: 'room' }).place?.room).toBe('den')
+  },
+)
+
+it('roomOfLink gives one room for all spellings of a link, and reloads only for another room', () => {
+  new Tab('https://yard.example/?name=Ann')
+  expect(roomOfLink()).toBe('main')
+  const tab = new Tab('https://yard.example/#Our-Yard).')
+  expect(roomOfLink()).toBe('our-yard')
+  tab.click('#ｏｕｒ–yard')
+  expect(tab.location.reload).not.toHaveBeenCalled()
+  tab.click('#friends')
+  expect(tab.location.reload).toHaveBeenCalled()
 })
 
 it('ignores addresses that cannot be a room, and refuses to go there', async () => {

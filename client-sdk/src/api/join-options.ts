@@ -18,6 +18,11 @@ export interface JoinOptions<S extends Shape> {
   /** Id of the room; `'main'` by default. The server creates it if it does not exist. */
   readonly room?: string
   /**
+   * With `false`, a room that does not exist is not created: `join` rejects with ROOM_NOT_FOUND, and does not retry. A
+   * sleeping persistent room exists. `joinAgain` still recreates the room, as after a server's restart.
+   */
+  readonly create?: boolean
+  /**
    * The region to join, if you pass a list of regions. The client does not fall back to another region if this one is
    * down or full. By default, it picks the nearest region that is not full. This option is ignored if the room's code
    * or link names a region, or if the room is persistent and has another home region.

@@ -66,8 +66,14 @@ export async function join<S extends Shape>(
   options: JoinOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('join', options)
-  const full = await withSyncTest(withJoinOrder(options))
-  return joinWithRetry(realHost(), options, () => joinAnywhere(game, where, full))
+  const asked = withPlace(where, options)
+  const full = await withSyncTest(withJoinOrder(asked))
+  return joinWithRetry(realHost(), asked, () => joinAnywhere(game, where, full))
+}
+
+/** Adds the option that a place from the hall brings. */
+export function withPlace<Options extends object>(where: string | Regions | LobbyPlace, options: Options): Options {
+  return isPlace(where) && where.create === false ? { ...options, create: false } : options
 }
 
 export function withJoinOrder<S extends Shape>(options: JoinOptions<S>): HandshakeOptions<S> {

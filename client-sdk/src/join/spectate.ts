@@ -10,7 +10,7 @@ import { SpectatorPrediction } from '../prediction/spectator-prediction.ts'
 import { DEFAULT_TIMEOUT_MS } from '../room/join-handshake.ts'
 import type { JoinedRoom } from '../room/joined-room.ts'
 import { joinWithRetry } from '../session/rejoin.ts'
-import { joinAnywhere } from './join.ts'
+import { joinAnywhere, withPlace } from './join.ts'
 import type { JoinOverOptions } from './join-custom-transport.ts'
 import { joinOpenLink } from './join-open-link.ts'
 
@@ -62,7 +62,7 @@ export async function spectate<S extends Shape>(
   options: SpectateOptions<S> = {},
 ): Promise<Room<S>> {
   checkOptions('spectate', options)
-  return joinWithRetry(realHost(), options, () => joinAnywhere(game, where, watching(options)))
+  return joinWithRetry(realHost(), withPlace(where, options), () => joinAnywhere(game, where, watching(options)))
 }
 
 /**

@@ -14,10 +14,12 @@ import {
 import {
   checkOptions,
   isErrorCode,
+  isRoomId,
   type Link,
   type LobbyServerMessage,
-  pastedId,
+  pastedName,
   pastedPartyCode,
+  ROOM_CODE_LENGTH,
   roomOrder,
 } from '@tickmesh/shared/internal'
 import { Listeners, OneShotListeners } from '../api/listeners.ts'
@@ -157,8 +159,20 @@ export class JoinedLobby implements Lobby {
     return this.#askPlace({ t: 'create', code: code === true, ...given({ room, attributes, options, hurries }) })
   }
 
-  find(room: string): Promise<LobbyPlace> {
-    return this.#askPlace({ t: 'find', room: typeof room === 'string' ? pastedId(room) : room })
+  find(text: string): Promise<LobbyPlace> {
+    return this.#find(text, {})
+  }
+
+  lookUp(text: string): Promise<LobbyPlace> {
+    return this.#find(text, { looks: true })
+  }
+
+  #find(text: string, how: { readonly looks?: true }): Promise<LobbyPlace> {
+    if (typeof text !== 'string') return this.#askPlace({ t: 'find', room: text })
+    const room = pastedName(text, ROOM_CODE_LENGTH).replaceAll('.', '')
+    if (isRoomId(room)) return this.#askPlace({ t: 'find', room, ...how })
+    const problem = `${JSON.stringify(text.slice(0, 80))} names no room.`
+    return Promise.reject(new NetError('ROOM_NOT_FOUND', problem, 'Check the code or the link.'))
   }
 
   quickMatch(options: MatchOptions = {}, hurries?: true): Promise<LobbyPlace> {

@@ -136,10 +136,12 @@ export interface Lobby {
    */
   create(options?: CreateOptions): Promise<LobbyPlace>
   /**
-   * Reserves a seat in the room with this id or code. Codes may be in lower case. Rejects with ROOM_NOT_FOUND, ROOM_FULL,
-   * ROOM_LOST and others.
+   * Reserves a seat in the room with this id or code. Pass what the player has typed or pasted: a code in any letter case,
+   * a link, or a sentence with one of them. Rejects with ROOM_NOT_FOUND, ROOM_FULL, ROOM_LOST and others.
    */
   find(room: string): Promise<LobbyPlace>
+  /** @internal Only learns the room's exact id and its region, and reserves no seat. */
+  lookUp(room: string): Promise<LobbyPlace>
   /**
    * Reserves a seat in a room that matches the options, or in a new one if there is none. In a party only its leader
    * may call this; the members get their seats by `onCalled`. After a reload, the first call with the same `attributes`

@@ -1,6 +1,6 @@
 /** `lobby` with a list of regions. Only clients that pass such a list load this file. */
 import { type CloseReason, type LobbyFilter, type LobbyParty, type LobbyPlace, NetError } from '@tickmesh/shared'
-import { codeWithoutRegion, PARTY_CODE_LENGTH, ROOM_CODE_LENGTH } from '@tickmesh/shared/internal'
+import { bareName, codeWithoutRegion, PARTY_CODE_LENGTH, pastedName, ROOM_CODE_LENGTH } from '@tickmesh/shared/internal'
 import { Listeners, OneShotListeners } from '../api/listeners.ts'
 import type { Regions } from '../api/regions-api.ts'
 import type { Unsubscribe } from '../api/room.ts'
@@ -163,12 +163,33 @@ class RegionalLobby implements Lobby {
     return options?.room === undefined ? this.#anywhere(ask) : this.#here(ask)
   }
 
-  find(room: string): Promise<LobbyPlace> {
-    const region = this.#otherRegionOf(room, ROOM_CODE_LENGTH)
-    const ask = (hall: Lobby) => hall.find(room)
+  find(text: string): Promise<LobbyPlace> {
+    return this.#find(text, 'find')
+  }
+
+  lookUp(text: string): Promise<LobbyPlace> {
+    return this.#find(text, 'lookUp')
+  }
+
+  #find(text: string, how: 'find' | 'lookUp'): Promise<LobbyPlace> {
+    if (typeof text !== 'string') return this.#here((hall) => hall[how](text))
+    const name = this.#nameIn(text, ROOM_CODE_LENGTH)
+    // A link names the region of an ordinary id before a dot.
+    const [prefix, ...rest] = name.split('.')
+    const named = rest.length > 0 ? this.#parts.picker.list.find(prefix?.toLowerCase()) : undefined
+    const room = named === undefined ? name : rest.join('.')
     // An ordinary id can read like a code, as `eu-market` does.
-    if (region === undefined || this.rooms.some(({ id }) => id === room)) return this.#here(ask)
+    const isListed = this.rooms.some(({ id }) => id === room)
+    const region = named ?? (isListed ? undefined : this.#otherRegionOf(room, ROOM_CODE_LENGTH))
+    const ask = (hall: Lobby) => hall[how](room)
+    if (region === undefined || region === this.#now.region) return this.#here(ask)
     return this.#parts.visit({ region }, this.#optionsAbroad()).then((visit) => this.#there(visit, ask))
+  }
+
+  /** `eu e4mesk` is one code, and no sentence, because it begins with the name of a region. */
+  #nameIn(text: string, length: number): string {
+    const whole = bareName(text)
+    return this.#parts.picker.list.ofCode(whole, length) === undefined ? pastedName(text, length) : whole
   }
 
   quickMatch(options?: MatchOptions): Promise<LobbyPlace> {
@@ -186,7 +207,8 @@ class RegionalLobby implements Lobby {
   }
 
   /** The player leaves the current region only when the other one has accepted the code. */
-  async joinParty(code: string): Promise<LobbyParty> {
+  async joinParty(text: string): Promise<LobbyParty> {
+    const code = typeof text === 'string' ? this.#nameIn(text, PARTY_CODE_LENGTH) : text
     const region = this.#otherRegionOf(code, PARTY_CODE_LENGTH)
     // With a long region name, the whole code would exceed the protocol's limit.
     const bare =

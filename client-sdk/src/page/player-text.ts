@@ -1,9 +1,9 @@
 /** `playerText`: the status line's words for an error, for games that show errors themselves. */
 import { type CloseReason, NetError, type NetErrorCode } from '@tickmesh/shared'
 import { checkOptions, isRecord } from '@tickmesh/shared/internal'
-import { ENGLISH, endText, KICKED } from './status-texts.ts'
+import { ENGLISH, endText, KICKED, NO_ROOM } from './status-texts.ts'
 
-const MORE = { kicked: KICKED, ROOM_NOT_FOUND: 'This room does not exist.' }
+const MORE = { kicked: KICKED, ROOM_NOT_FOUND: NO_ROOM }
 
 /** A string for each error code that you translate, and `failed` for all errors without one. */
 export type PlayerTexts = Readonly<Partial<Record<NetErrorCode | 'failed', string>>>

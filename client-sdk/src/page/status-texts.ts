@@ -40,6 +40,7 @@ export interface StatusTexts extends Readonly<Partial<Record<NetErrorCode, strin
 
 export const WAKING = 'Joining … The server may be waking up.'
 export const KICKED = 'You were kicked.'
+export const NO_ROOM = 'This room does not exist.'
 export const STALLED = 'Waiting for the match …'
 
 export const ENGLISH: StatusTexts = {
@@ -75,7 +76,8 @@ const FOR_PLAYERS: readonly NetErrorCode[] = ['JOIN_REFUSED', 'UNAUTHENTICATED',
 /** What a player reads who is out of the room. */
 export function endText(texts: Partial<StatusTexts>, code: NetErrorCode, message: string): string {
   if (code === 'KICKED') return texts.KICKED ?? (`${texts.kicked ?? ''} ${message}`.trim() || KICKED)
-  const fallback =
-    (FOR_PLAYERS.includes(code) && message) || (texts.disconnected ?? 'You are not in the game right now.')
+  // `ENGLISH` lacks this text, because a spectator who waits for its room should read that it is joining.
+  const english = code === 'ROOM_NOT_FOUND' ? NO_ROOM : 'You are not in the game right now.'
+  const fallback = (FOR_PLAYERS.includes(code) && message) || (texts.disconnected ?? english)
   return problemText(texts, code, message) ?? fallback
 }

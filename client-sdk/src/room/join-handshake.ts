@@ -137,7 +137,7 @@ export function helloOf<S extends Shape>(
   }
   const said = {
     ...who,
-    create: true,
+    create: options.create !== false,
     ...(options.overflow === true && { overflow: true }),
     guest: options.keeper?.secret ?? '',
     options: data,
@@ -323,9 +323,9 @@ function roomOf(
   return room
 }
 
-/** The options of a room, for joining it again. Its ticket is used up, and its signal was for the first join. */
+/** The options of a room, for joining it again. Its ticket is used up, and its signal and `create` were for the first join. */
 export function rejoinOptions<S extends Shape>(
-  { ticket: _ticket, signal: _signal, ...options }: HandshakeOptions<S>,
+  { ticket: _ticket, signal: _signal, create: _create, ...options }: HandshakeOptions<S>,
   changes: RejoinChanges,
 ): HandshakeOptions<S> {
   return { ...options, ...changes }

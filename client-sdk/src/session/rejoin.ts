@@ -21,6 +21,7 @@ export interface RejoinChanges extends Pick<JoinAgainOptions, 'signal' | 'ticket
 
 interface RetryOptions extends Pick<JoinAgainOptions, 'signal' | 'onRetry'> {
   readonly retryMs?: number
+  readonly create?: boolean
 }
 
 const DEFAULT_TIMEOUT_MS = 120_000
@@ -52,7 +53,7 @@ export async function retryJoin<Joined>(
 /** Joins once, or keeps trying for `retryMs`. Without `onRetry`, the console says once why the player must wait. */
 export function joinWithRetry<Joined>(
   host: ClientHost,
-  { retryMs = 0, onRetry, signal }: RetryOptions,
+  { retryMs = 0, onRetry, signal, create }: RetryOptions,
   join: () => Promise<Joined>,
 ): Promise<Joined> {
   if (!(retryMs > 0)) return join()
@@ -63,12 +64,16 @@ export function joinWithRetry<Joined>(
   }
   return retryJoin(host, join, {
     timeoutMs: retryMs,
-    onRetry: onRetry ?? tell,
+    onRetry(error) {
+      if (create === false && error.code === 'ROOM_NOT_FOUND') throw error
+      if (onRetry === undefined) tell(error)
+      else onRetry(error)
+    },
     ...(signal && { signal }),
   })
 }
 
-/** Only spectators get ROOM_NOT_FOUND. Their room is there again when the first player has come back. */
+/** A spectator's room is there again when the first player has come back. */
 function mayPass(error: unknown): error is NetError {
   return error instanceof NetError && (error.code === 'ROOM_NOT_FOUND' || retryOf(error.code) !== 'never')
 }

@@ -31,6 +31,13 @@ export class LobbyRequests {
   /** Rejects with a NetError, which is sent to the client. */
   async carryOut(client: LobbyClient, request: Asked<'create' | 'find' | 'match' | 'party'>): Promise<LobbyAnswer> {
     if (request.t === 'party') return { party: await this.changeParty(client, request) }
+    if (request.t === 'find' && request.looks === true) {
+      const look = async () => ({
+        room: await this.backend.idOf(request.room, client.about.version, this.region),
+        url: '',
+      })
+      return { place: await this.guessed(client, request.room, look) }
+    }
     client.takeSeat()
     if (request.t === 'find') {
       const { room } = request

@@ -203,16 +203,29 @@ export class LobbyService {
   /** `version` is that of the player's client, if it is known. `region` is that of this server. */
   find(room: string, seat: SeekingPlayer, version?: string, region?: string): Promise<LobbyPlace> {
     return this.#patiently(async () => {
-      let found: LocateAnswer | undefined
-      for (const id of idsMeantBy(room, region)) {
-        found = await this.#runtime()?.locate(id)
-        const isGone = found?.kind === 'none' || found?.kind === 'lost'
-        if (isGone && (await this.#runtime()?.sleeps?.(id, version)))
-          found = await this.#runtime()?.create({ id, version })
-        if (found?.kind !== 'none') break
-      }
-      return this.#seatAt(found ?? NOT_IN, seat, room, version)
+      const { id, found, sleeps } = await this.#locate(room, version, region)
+      const awake = sleeps ? await this.#runtime()?.create({ id, version }) : found
+      return this.#seatAt(awake ?? NOT_IN, seat, room, version)
     })
+  }
+
+  /** The id of the room that `find` would lead to. It reserves no seat, and lets a persistent room sleep. */
+  idOf(room: string, version?: string, region?: string): Promise<string> {
+    return this.#patiently(async () => {
+      const { id, found, sleeps } = await this.#locate(room, version, region)
+      return sleeps ? id : this.#whereIs(found, this.#needRuntime().node, `the room "${room}"`).room
+    })
+  }
+
+  /** Tries each id that the player may mean. */
+  async #locate(typed: string, version: string | undefined, region: string | undefined) {
+    for (const id of idsMeantBy(typed, region)) {
+      const found = (await this.#runtime()?.locate(id)) ?? NOT_IN
+      const isGone = found.kind === 'none' || found.kind === 'lost'
+      const sleeps = isGone && (await this.#runtime()?.sleeps?.(id, version)) === true
+      if (sleeps || found.kind !== 'none') return { id, found, sleeps }
+    }
+    return { id: typed, found: { kind: 'none' } as const, sleeps: false }
   }
 
   /** Finds or creates a room, and lets its shard reserve seats for travellers. Rejects with a NetError. */

@@ -117,6 +117,7 @@ class Rig {
         return this.place(id ?? 'drawn')
       },
       find: (room) => this.place(room),
+      idOf: async (room) => room,
       match: async (seeker) => {
         this.asked.push(seeker)
         return seeker.players.map(({ id }) => ({ room: 'match', url: 'ws://b', ticket: `for ${id}` }))

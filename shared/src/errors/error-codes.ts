@@ -71,7 +71,7 @@ export type NetErrorCode =
    */
   | 'ROOM_FULL'
   /**
-   * `spectate` or the lobby's `find` asked for a room that does not exist. Check the room id or join code, or create
+   * `spectate`, the lobby's `find`, or `join` with `create: false` asked for a room that does not exist. Check the room id or join code, or create
    * the room.
    */
   | 'ROOM_NOT_FOUND'

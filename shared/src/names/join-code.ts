@@ -7,7 +7,7 @@ export const CODE_LETTERS = 'ABCDEFGHJKMNPQRSTUVWXYZ23456789'
 export const ROOM_CODE_LENGTH = 6
 export const PARTY_CODE_LENGTH = 7
 
-function isCode(text: string, length: number): boolean {
+export function isCode(text: string, length: number): boolean {
   return text.length === length && [...text].every((letter) => CODE_LETTERS.includes(letter))
 }
 
@@ -24,18 +24,6 @@ export function codeWithoutRegion(region: string | undefined, typed: string, len
   const [whole, name] = [pastedCode(typed), pastedCode(region)]
   const code = whole.slice(name.length)
   return whole.startsWith(name) && isCode(code, length) ? code : undefined
-}
-
-/** Leaves out a region that is set apart, because a request has no space for a long name. */
-export function pastedPartyCode(typed: string): string {
-  const last = pastedCode(
-    typed
-      .trim()
-      .split(/[\s\p{Pd}]/u)
-      .pop() ?? '',
-  )
-  const whole = pastedCode(typed)
-  return whole.length > PARTY_CODE_LENGTH + 1 && isCode(last, PARTY_CODE_LENGTH) ? last : whole
 }
 
 /** Whether a room id is exactly as the lobby of some region makes it. */

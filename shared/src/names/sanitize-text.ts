@@ -21,14 +21,20 @@ export function withoutInvisible(text: string): string {
   return text.replace(/[\t\n\r\u2028\u2029]+/g, ' ').replace(INVISIBLE, '')
 }
 
-/** Removes the spaces and invisible characters that come with a pasted id or code. Each dash becomes a hyphen. */
+/**
+ * Removes the spaces and invisible characters that come with a pasted id or code. Full-width letters become ASCII. Each
+ * dash becomes a hyphen, as do the minus sign and what the hyphen's key types on a Japanese keyboard.
+ */
 export function pastedId(text: string): string {
-  return text.replace(/[\s\p{Cc}\p{Cf}]/gu, '').replace(/\p{Pd}/gu, '-')
+  return text
+    .normalize('NFKC')
+    .replace(/[\s\p{Cc}\p{Cf}]/gu, '')
+    .replace(/[\p{Pd}\u2212\u30fc]/gu, '-')
 }
 
-/** A pasted code as the lobby has made it: in capitals, and without hyphens. */
+/** A pasted code as the lobby has made it: in capitals, and without hyphens, full stops and underscores. */
 export function pastedCode(text: string): string {
-  return pastedId(text).replace(/-/g, '').toUpperCase()
+  return pastedId(text).replace(/[-._]/g, '').toUpperCase()
 }
 
 /**

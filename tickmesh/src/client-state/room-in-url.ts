@@ -2,7 +2,17 @@
 import type { Regions } from '@tickmesh/client'
 import { regionForLink } from '@tickmesh/client/internal'
 import { type LobbyPlace, NetError } from '@tickmesh/shared'
-import { checkOptions, isRegionalCode, isRoomId } from '@tickmesh/shared/internal'
+import {
+  bareName,
+  checkOptions,
+  fragmentOf,
+  isCode,
+  isRegionalCode,
+  isRoomId,
+  pastedCode,
+  ROOM_CODE_LENGTH,
+} from '@tickmesh/shared/internal'
+import { currentHref, guardAgainst, onAddress, pageAddress, reportAddress } from './page-address.ts'
 
 export interface RoomAddressOptions {
   /**
@@ -46,15 +56,21 @@ export function roomAddress(options: RoomAddressOptions = {}): RoomAddress {
   checkOptions('roomAddress', options)
   const { url = '/tickmesh', parameter } = options
   let known: Named | undefined
-  const go = (room: string) => {
-    history.pushState(null, '', addressOf(room, parameter))
-    // Browsers report only what their own buttons and links do.
-    dispatchEvent(new PopStateEvent('popstate'))
+  const go = (name: string, place?: LobbyPlace) => {
+    const to = addressOf(name, parameter)
+    const leave = () => {
+      reserved = place && { name, place }
+      history.pushState(null, '', to)
+      reportAddress()
+    }
+    const guard = guardAgainst(to.href)
+    if (guard === undefined) leave()
+    else guard.ask(leave)
   }
   const address: RoomAddress = {
     /** The same object as before while the address leads to the same place. */
     get place() {
-      const name = nameNow(parameter)
+      const name = nameIn(currentHref(), parameter)
       if (reserved?.name !== name) reserved = undefined
       if (name !== known?.name || known.place?.ticket !== undefined) known = { name, place: placeOf(name, url) }
       known = reserved ?? known
@@ -70,10 +86,7 @@ export function roomAddress(options: RoomAddressOptions = {}): RoomAddress {
         const from = location.href
         return void regionForLink(url, room).then((found) => location.href === from && address.enter(room, found))
       }
-      const hasRegion = there !== undefined && typeof url !== 'string'
-      const name = hasRegion && !isCodeOf(there, room) ? `${there}.${room}` : room
-      reserved = typeof where === 'string' ? undefined : { name, place: where }
-      go(name)
+      go(nameOf(room, there, url), typeof where === 'string' ? undefined : where)
     },
     leave: () => go(''),
     follow(show) {
@@ -90,17 +103,52 @@ export function roomAddress(options: RoomAddressOptions = {}): RoomAddress {
         // After the player has gone elsewhere, `join` rejects with LEFT. That is no error.
         if (done instanceof Promise) done.catch((error: unknown) => signal.aborted || Promise.reject(error))
       }
-      addEventListener('popstate', look)
-      addEventListener('hashchange', look)
+      const reader = { nameIn: (href: string) => nameIn(href, parameter), leave: address.leave }
+      pageAddress.readers.add(reader)
+      const unsubscribe = onAddress(look)
       look()
       return () => {
-        removeEventListener('popstate', look)
-        removeEventListener('hashchange', look)
+        pageAddress.readers.delete(reader)
+        unsubscribe()
         visit?.abort()
       }
     },
   }
   return address
+}
+
+/**
+ * Returns the room that the page's link names, for a page that plays in one room of any name: `'friends'` for `/#friends`
+ * and for `/#Friends.`, and `'main'` for `/`. The page reloads when its URL changes to that of another room.
+ *
+ *     keepPlaying(game, '/tickmesh', { room: roomOfLink() }, play)
+ */
+export function roomOfLink(): string {
+  const roomIn = (href: string) => nameIn(href, undefined).toLowerCase() || 'main'
+  const room = roomIn(location.href)
+  pageAddress.readers.add({ nameIn: roomIn })
+  onAddress(() => roomIn(currentHref()) === room || location.reload())
+  return room
+}
+
+/** Whether the lobby has confirmed this place, so that it is more than what the URL says. */
+export function isConfirmed(place: LobbyPlace | undefined): boolean {
+  return place !== undefined && place === reserved?.place
+}
+
+/** Confirms the place as that of the current URL, and corrects the URL's spelling without a new history entry. */
+export function confirmLink(place: LobbyPlace, url: string | Regions, parameter: string | undefined): void {
+  const name = nameOf(place.room, place.region, url)
+  if (isConfirmed(place) && textIn(currentHref(), parameter) === name) return
+  reserved = { name, place }
+  history.replaceState(history.state, '', addressOf(name, parameter))
+  reportAddress()
+}
+
+/** The part of a link that names its room, as it is written. Undefined if the link has none. */
+export function textIn(link: string, parameter: string | undefined): string | undefined {
+  if (parameter === undefined) return fragmentOf(link)
+  return new URLSearchParams(/\?([^\s#]*)/.exec(link)?.[1]).get(parameter) || undefined
 }
 
 /** The place from the lobby to which `enter` went. Its ticket serves once, so it is forgotten when the player leaves. */
@@ -112,11 +160,17 @@ interface Named {
   readonly place: LobbyPlace | undefined
 }
 
-function nameNow(parameter: string | undefined): string {
-  const { hash, searchParams } = new URL(location.href)
-  const name = parameter === undefined ? hash.slice(1) : (searchParams.get(parameter) ?? '')
-  // A link in a message often takes along the punctuation after it, which no room id has.
-  return name.replace(/[.,;:!?)\]']+$/, '')
+function nameIn(href: string, parameter: string | undefined): string {
+  const name = bareName(textIn(href, parameter) ?? '')
+  if (reserved === undefined) return name
+  // Another spelling of the current room's code must not make the player leave and join again.
+  const { name: code } = reserved
+  const isSameCode = (isCode(code, ROOM_CODE_LENGTH) || isRegionalCode(code)) && pastedCode(name) === pastedCode(code)
+  return isSameCode ? code : name
+}
+
+function nameOf(room: string, region: string | undefined, url: string | Regions): string {
+  return region === undefined || typeof url === 'string' || isCodeOf(region, room) ? room : `${region}.${room}`
 }
 
 function placeOf(name: string, url: string | Regions): LobbyPlace | undefined {

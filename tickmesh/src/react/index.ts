@@ -1,4 +1,5 @@
 /** `tickmesh/react`: hooks for game clients built with React. */
+export { useConfirmLeave } from './use-confirm-leave.ts'
 export { useControls } from './use-controls.ts'
 export { type Hall, type HallOptions, useHall } from './use-hall.ts'
 export { type JoinedLobby, type LobbyTarget, type UseLobbyOptions, useChat, useLobby } from './use-lobby.ts'

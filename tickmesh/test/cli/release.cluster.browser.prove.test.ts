@@ -16,9 +16,7 @@ interface Starter {
   readonly step: readonly [string, string]
   /** The file of the page, and a text in it before which `room` is known. */
   readonly page: readonly [string, string]
-  readonly hash: string
-  /** The rooms in which the page plays before and after the release. */
-  readonly rooms: readonly [string, RegExp]
+  readonly hasHall: boolean
 }
 
 const STARTERS: readonly Starter[] = [
@@ -26,15 +24,13 @@ const STARTERS: readonly Starter[] = [
     name: 'dots',
     step: ['9000', '7000'],
     page: ['src/page.ts', 'room.onFrame('],
-    hash: '',
-    rooms: ['main', /^new main/],
+    hasHall: false,
   },
   {
     name: 'party',
     step: ['radius = 10 +', 'radius = 9 +'],
     page: ['src/party.tsx', 'const isPlaying ='],
-    hash: '#kitten',
-    rooms: ['kitten', /^new kitten$/],
+    hasHall: true,
   },
 ]
 
@@ -94,13 +90,15 @@ it.each(starters)('a page of $name reloads by itself into the new build', { time
   await page.addInitScript("localStorage.setItem('name', 'Ada')")
   let loads = 0
   page.on('domcontentloaded', () => loads++)
-  await page.goto(`http://127.0.0.1:${await startBalancer(() => port)}/${starter.hash}`)
+  await page.goto(`http://127.0.0.1:${await startBalancer(() => port)}/`)
   const title = () => page.title().catch(() => 'between two pages')
-  await expect.poll(title, PATIENCE).toBe(`old ${starter.rooms[0]}`)
+  if (starter.hasHall) await page.getByText('New room').click()
+  await expect.poll(title, PATIENCE).toMatch(starter.hasHall ? /^old [A-Z\d]{6}$/ : /^old main$/)
+  const room = (await title()).slice('old '.length)
 
   port = (await starting).port
   old.process.kill('SIGTERM')
-  await expect.poll(title, PATIENCE).toMatch(starter.rooms[1])
+  await expect.poll(title, PATIENCE).toMatch(new RegExp(`^new ${room}`))
   expect(loads).toBe(2)
   expect(await old.exited).toBe(0)
 })

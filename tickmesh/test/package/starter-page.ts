@@ -28,6 +28,8 @@ export interface StarterPage {
 }
 
 interface Options {
+  /** The first screen asks for a name. The player then creates a room, unless the URL names one. */
+  readonly hasHall?: boolean
   /** Shows the page in a sandboxed iframe of this portal. */
   readonly portal?: Portal
   /** Makes the client switch to WebRTC, and waits for that. */
@@ -38,7 +40,7 @@ export async function launchForStarters(): Promise<Browser> {
   return skipWebGl(await launchChromium(PORTAL_HOSTS, '--enable-unsafe-swiftshader', '--use-angle=swiftshader'))
 }
 
-/** If the address names a room, the starter asks for a name, and gets one. The page closes with the test. */
+/** The page closes with the test. */
 export async function openStarter(browser: Browser, url: string, options: Options = {}): Promise<StarterPage> {
   const page = await browser.newPage({ viewport: { width: 640, height: 360 } })
   onTestFinished(() => page.close())
@@ -51,9 +53,11 @@ export async function openStarter(browser: Browser, url: string, options: Option
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()))
   if (options.portal === undefined) await page.goto(url)
   const frame = (await options.portal?.show(page, url, 'sandboxed')) ?? page.mainFrame()
-  if (url.includes('#')) {
+  if (options.hasHall) {
     await frame.getByPlaceholder('Your name').fill('Ann')
     await frame.getByPlaceholder('Your name').press('Enter')
+    if (!url.includes('#')) await frame.getByRole('button', { name: 'New room' }).click()
+    await frame.getByLabel('Chat').waitFor()
   }
   if (options.usesWebRtc) await page.locator('body[data-has-web-rtc]').waitFor({ state: 'attached' })
   return { page, frame, sockets, problems }

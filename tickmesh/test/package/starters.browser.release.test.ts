@@ -13,7 +13,7 @@ import { launchForStarters, metric, openStarter, PATIENT } from './starter-page.
 import { expectNoProblems } from './starter-tests.ts'
 
 const WITH_WEBRTC = ['crates', 'football', 'land', 'racers', 'strike']
-/** These starters have many rooms. The address names one, as in an invitation. */
+/** These starters have many rooms. A player creates one, and invites others by its link. */
 const WITH_HALL = ['party', 'werewolf']
 
 let browser: Browser
@@ -57,7 +57,7 @@ async function chatAndInvite(frame: Frame): Promise<void> {
 }
 
 describe.each(starters().map(({ name }) => name))('the starter %s', (starter) => {
-  const room = WITH_HALL.includes(starter) ? '#kitten' : ''
+  const hasHall = WITH_HALL.includes(starter)
   // Without a network interface, neither side has an address to offer.
   const usesWebRtc = WITH_WEBRTC.includes(starter) && ownAddresses(false).length > 0
   let game: PackedGame
@@ -75,9 +75,9 @@ describe.each(starters().map(({ name }) => name))('the starter %s', (starter) =>
     it('passes its checks', () => expectNoProblems(game))
 
     it('plays under dev', async () => {
-      const url = `${await game.listen(['tickmesh', 'dev'])}/${room}`
-      const { page, problems } = await openStarter(browser, url, { usesWebRtc })
-      const other = starter === 'werewolf' ? await openStarter(browser, url) : undefined
+      const url = `${await game.listen(['tickmesh', 'dev'])}/`
+      const { page, problems } = await openStarter(browser, url, { usesWebRtc, hasHall })
+      const other = starter === 'werewolf' ? await openStarter(browser, page.url(), { hasHall }) : undefined
       await (other === undefined ? steer(page) : voteInWerewolf([page, other.page]))
       expect([...problems, ...(other?.problems ?? [])]).toEqual([])
     })
@@ -92,13 +92,13 @@ describe.each(starters().map(({ name }) => name))('the starter %s', (starter) =>
     const url = await game.serve(image, port, [...START_PRUNED, `--port=${port}`, '--origins', '*'])
 
     expect(await metric(url, 'players')).toBe(0)
-    const onPortal = await openStarter(browser, portal.upload(join(image, 'dist/page')) + room, { portal })
+    const onPortal = await openStarter(browser, portal.upload(join(image, 'dist/page')), { portal, hasHall })
     await expect.poll(() => metric(url, 'players'), PATIENT).toBeGreaterThan(0)
-    if (room !== '') await chatAndInvite(onPortal.frame)
+    if (hasHall) await chatAndInvite(onPortal.frame)
     expect(onPortal.problems).toEqual([])
     await onPortal.page.close()
 
-    const { page, sockets, problems } = await openStarter(browser, `${url}/${room}`, { usesWebRtc })
+    const { page, sockets, problems } = await openStarter(browser, `${url}/`, { usesWebRtc, hasHall })
     await expect.poll(() => sockets, PATIENT).toContain(socket)
     await keepScreenshot(page, `starter-${starter}`)
     expect(problems).toEqual([])

@@ -1,6 +1,6 @@
 /** Joins the game, reads the controls, and shows each frame. */
 import { Object3D } from 'three'
-import { type EntityOf, entityObjects, keepPlaying, type RoomOf } from 'tickmesh/client'
+import { type EntityOf, entityObjects, keepPlaying, type RoomOf, roomOfLink } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
 import { game } from './game.ts'
 import { showHud } from './hud.ts'
@@ -44,7 +44,7 @@ function sample() {
 
 const options = {
   // Friends who open the same link, such as /#our-yard, meet there.
-  room: location.hash.slice(1) || 'main',
+  room: roomOfLink(),
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
   sample,
 }

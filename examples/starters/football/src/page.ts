@@ -1,5 +1,5 @@
 /** The page: joins the match, passes on what the player does, and shows the score. */
-import { keepPlaying, type RoomOf, safeStorage } from 'tickmesh/client'
+import { confirmLeave, keepPlaying, type RoomOf, safeStorage } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
 import { game } from './game.ts'
 import { pitch } from './pitch.ts'
@@ -23,6 +23,8 @@ keepPlaying(
   server,
   {
     room: rankedRoom ?? 'main',
+    // Only the queue makes a ranked match, and no old link.
+    create: rankedRoom === null,
     sample: () => ({ move: stage.toPitch(input.move), kick: input.held('kick') }),
   },
   play,
@@ -30,6 +32,9 @@ keepPlaying(
 
 function play(room: RoomOf<typeof game>) {
   stage.play(room)
+  confirmLeave(room, () => rankedRoom !== null && room.attributes.phase !== 'over', {
+    question: 'Leave this ranked match?',
+  })
   let wasOver = false
   room.onFrame((view) => {
     const { phase, blue, red } = room.attributes

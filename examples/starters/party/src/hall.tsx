@@ -1,4 +1,5 @@
 /** Where one chooses a name and a room. */
+import { playerText } from 'tickmesh/client'
 import { type Hall, useLobby, useTextInput } from 'tickmesh/react'
 import { AnimalFace } from './animal-face.tsx'
 import { game } from './game.ts'
@@ -17,6 +18,7 @@ export function Entrance({ hall }: { readonly hall: Hall }) {
       </div>
       <h1>Party!</h1>
       {hall.place && <p>You are invited to the room {hall.place.room}.</p>}
+      {hall.error && <p role="alert">{playerText(hall.error)}</p>}
       <div className="name">
         <input {...name.props} aria-label="Your name" placeholder="Your name" maxLength={12} />
         {name.text !== hall.name && (
@@ -42,10 +44,9 @@ function Rooms({ hall, saveName }: { readonly hall: Hall; readonly saveName: () 
   }
   return (
     <>
-      <button type="button" onClick={create}>
+      <button type="button" disabled={hall.isBusy} onClick={create}>
         New room
       </button>
-      {hall.error && !error && <p>That did not work. Try again.</p>}
       {error && <p>The rooms are not available right now.</p>}
       {error && !isRetrying && (
         <button type="button" className="quiet" onClick={joinAgain}>

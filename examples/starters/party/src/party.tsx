@@ -3,7 +3,15 @@ import { useEffect, useRef, useState } from 'react'
 import type { LobbyPlace } from 'tickmesh'
 import { type RoomOf, type ShareResult, shareLink } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
-import { useAttributes, usePlayers, useRoom, useStatusLine, useTextInput, useView } from 'tickmesh/react'
+import {
+  useAttributes,
+  useConfirmLeave,
+  usePlayers,
+  useRoom,
+  useStatusLine,
+  useTextInput,
+  useView,
+} from 'tickmesh/react'
 import { AnimalFace } from './animal-face.tsx'
 import { game, PLAY } from './game.ts'
 import { Meadow } from './meadow.tsx'
@@ -32,6 +40,7 @@ export function Party({ place, name, onLeave }: PartyProps) {
   const isPlaying = round === 'coins' || round === 'bomb' || round === 'ice'
   // Says when the page reconnects and when the room is full. Loads a new version between two games.
   useStatusLine(joined, { reloadWhen: () => !isPlaying && round !== 'podium' })
+  useConfirmLeave(room, isPlaying, { question: 'Leave the match? You lose your points.' })
 
   useEffect(() => {
     if (room === undefined) return

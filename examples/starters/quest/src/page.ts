@@ -1,6 +1,6 @@
 /** Joins the game, reads the controls, and shows each frame. */
 import { clamp, NO_ENTITY } from 'tickmesh'
-import { keepPlaying } from 'tickmesh/client'
+import { keepPlaying, roomOfLink } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
 import { playSound } from 'tickmesh/sound'
 import { startChat } from './chat.ts'
@@ -22,7 +22,7 @@ const hands = controls({
 
 const options = {
   // Friends who open the same link, such as /#our-land, meet there.
-  room: location.hash.slice(1) || 'main',
+  room: roomOfLink(),
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
   sample: () => ({ move: hands.move }),
 }

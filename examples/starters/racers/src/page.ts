@@ -1,4 +1,4 @@
-import { entityObjects, keepPlaying, type RoomOf } from 'tickmesh/client'
+import { confirmLeave, entityObjects, keepPlaying, type RoomOf, roomOfLink } from 'tickmesh/client'
 import { controls } from 'tickmesh/controls'
 import { type Car, CarModel } from './car-model.ts'
 import { coneModels } from './cone-model.ts'
@@ -17,7 +17,7 @@ stage.scene.add(trails.group)
 const hands = controls({ stick: true, buttons: { drift: { keys: ['Space', 'ShiftLeft'], label: 'Drift' } } })
 const options = {
   // Friends who open the same link, such as /#our-race, meet there.
-  room: location.hash.slice(1) || 'main',
+  room: roomOfLink(),
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
   // Cars accelerate by themselves, so one thumb is enough. Pulling back brakes.
   sample: () => ({ steer: hands.move.x, brake: hands.move.y > 0.7, drift: hands.held('drift') }),
@@ -57,6 +57,8 @@ function play(room: RoomOf<typeof game>): void {
 
   let lastMs = performance.now()
   let light = 0
+  let isRacing = false
+  confirmLeave(room, () => isRacing, { question: 'Leave the race?' })
   room.onFrame((view, frame) => {
     const seconds = Math.min(0.1, (frame.nowMs - lastMs) / 1000)
     lastMs = frame.nowMs
@@ -64,6 +66,7 @@ function play(room: RoomOf<typeof game>): void {
     const own = all.find(({ owner }) => owner === frame.own)
     const [race] = view.race
     if (own === undefined || race === undefined) return
+    isRacing = race.clock > 0 && own.time === 0
     stage.chase(own, seconds)
     cars.show(view.car, frame)
     cones.show(view.cone, frame)

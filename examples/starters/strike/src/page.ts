@@ -1,6 +1,6 @@
 /** Joins the game, reads the controls, and shows each frame. */
 import { Vector3 } from 'three'
-import { type EntityOf, entityObjects, keepPlaying, type RoomOf } from 'tickmesh/client'
+import { confirmLeave, type EntityOf, entityObjects, keepPlaying, type RoomOf, roomOfLink } from 'tickmesh/client'
 import { controls, mouseLook } from 'tickmesh/controls'
 import { Effects } from './effects.ts'
 import { game, type Place } from './game.ts'
@@ -36,7 +36,7 @@ element('score').addEventListener('click', () => {
 
 const options = {
   // Friends who open the same link, such as /#our-arena, meet there.
-  room: location.hash.slice(1) || 'main',
+  room: roomOfLink(),
   options: { name: new URLSearchParams(location.search).get('name') ?? '' },
   sample: () => ({ move: hands.move, ...aim(), trigger: hands.held('rifle'), crouch: hands.held('crouch') }),
 }
@@ -50,6 +50,7 @@ let viewer = 0
 
 function play(room: Room): void {
   const hud = new Hud(room)
+  confirmLeave(room, () => room.attributes.winner === '' && (room.players.get(room.seat)?.attributes.kills ?? 0) > 0)
   const stops = [
     hands.onPress('rifle', () => room.press('rifle', aim())),
     hands.onPress('rocket', () => room.press('rocket', aim())),

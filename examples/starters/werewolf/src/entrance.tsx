@@ -4,10 +4,7 @@ import { playerText } from 'tickmesh/client'
 import { type Hall, useTextInput } from 'tickmesh/react'
 import { Skyline } from './pictures.tsx'
 
-const PROBLEMS = {
-  ROOM_NOT_FOUND: 'No room has this code. Check it, and try again.',
-  ROOM_FULL: 'This room is full.',
-}
+const PROBLEMS = { ROOM_NOT_FOUND: 'No room has this code. Check it, or start a new room.' }
 
 export function Entrance({ hall }: { readonly hall: Hall }) {
   const [lacksName, setLacksName] = useState(false)
@@ -43,8 +40,7 @@ export function Entrance({ hall }: { readonly hall: Hall }) {
                 {...code.props}
                 className="code"
                 aria-label="Room code"
-                placeholder="Room code"
-                maxLength={20}
+                placeholder="Code or link"
                 autoCapitalize="characters"
                 autoComplete="off"
                 spellCheck={false}

@@ -2,14 +2,14 @@
 import { useEffect, useState } from 'react'
 import type { LobbyPlace } from 'tickmesh'
 import { type ShareResult, shareLink } from 'tickmesh/client'
-import { useRoom, useRoomState, useStatusLine } from 'tickmesh/react'
+import { useConfirmLeave, useRoom, useRoomState, useStatusLine } from 'tickmesh/react'
 import { Chat } from './chat.tsx'
 import { game } from './game.ts'
 import { People, WaitingRoom } from './people.tsx'
 import { Phase } from './phase.tsx'
 import { Skyline } from './pictures.tsx'
 import { sounds } from './sounds.ts'
-import type { Room } from './view.ts'
+import { ownMember, type Room } from './view.ts'
 
 interface TableProps {
   readonly place: LobbyPlace
@@ -23,6 +23,8 @@ export function Table({ place, name, onLeave }: TableProps) {
   const phase = useRoomState(room, (state) => state.phase) ?? 'waiting'
   // Says when the client reconnects or was kicked. Loads a new version between two games.
   useStatusLine(joined, { reloadWhen: (room) => room.state.phase === 'waiting' })
+  const isAlive = useRoomState(room, (state) => room && ownMember(state, room)?.isAlive) === true
+  useConfirmLeave(room, phase !== 'waiting' && isAlive, { question: 'Leave the game? A bot takes over your role.' })
   useEffect(() => {
     if (phase !== 'waiting') sounds[phase]()
   }, [phase])

@@ -78,8 +78,8 @@ export type LobbyClientMessage =
       /** The client has other regions to ask, so the shard soon gives up if it finds no seat. */
       readonly hurries?: true
     }
-  /** Asks for a seat in the room with this id or code. */
-  | { readonly t: 'find'; readonly q: number; readonly room: string }
+  /** Asks for a seat in the room with this id or code. With `looks`, it asks only for the room's exact id. */
+  | { readonly t: 'find'; readonly q: number; readonly room: string; readonly looks?: true }
   /**
    * Asks for a seat in a suitable room, which is created if there is none. If the leader of a party asks, each member
    * gets a seat.
@@ -128,6 +128,8 @@ export interface LobbyPlace {
   readonly others?: readonly string[]
   /** The room's region, if the client has a list of regions. */
   readonly region?: string
+  /** @internal As the option of `join`. It never comes from a server. */
+  readonly create?: false
   /** @internal The client's list of regions. It never comes from a server. */
   readonly regions?: Readonly<Record<string, string | readonly string[]>>
 }
@@ -342,7 +344,8 @@ export function parseLobbyClientMessage(value: unknown): Parsed<LobbyClientMessa
         ...hurryOf(value),
       })
     case 'find':
-      return room === undefined ? refuse('find.room must be the id or code of a room') : accept({ t, q: number, room })
+      if (room === undefined) return refuse('find.room must be the id or code of a room')
+      return accept({ t, q: number, room, ...(value.looks === true && { looks: true }) })
     case 'match':
       return parseMatch(value, number, attributes)
     case 'say':
