@@ -34,25 +34,26 @@ export function roomButtons({ id: room, state }) {
     button(isPaused ? 'Resume' : 'Pause', () => act(isPaused ? 'room.go-on' : 'room.pause', { room }), DEV),
     button('Step', () => act('room.step', { room }), DEV),
     button('Add a bot', addBot, DEV),
-    button('Let kicked players return', () => act('room.allow-return', { room }, 'Kicked players may return.'), CHANGE),
     button('Close room', close, { ...CHANGE, danger: true }),
   ]
 }
 
-/** @param {RoomReport['players'][number]} player */
+/** @param {Pick<RoomReport['players'][number], 'id' | 'name' | 'isNameUnverified'>} player */
 export function playerName({ id, name, isNameUnverified }) {
   const badge = html` <span class="badge warn" title="The client chose this name.">unverified</span>`
   return [text(name ?? id), name && isNameUnverified ? badge : nothing]
 }
 
 /**
- * @param {string} room
+ * @param {RoomReport} live
  * @param {RoomReport['players'][number]} target
  */
-export function playerButtons(room, target) {
+export function playerButtons({ id: room, isPersistent }, target) {
   const { id: player, seat, account = 'none', isBot, state } = target
   const kick = async () => {
-    const question = html`Kick ${playerName(target)} (seat ${seat}, account ${text(account)})? The player cannot return to this room until you allow it.`
+    const until = isPersistent ? '' : ', or until the room ends, as it does when it is empty'
+    const outcome = isBot ? 'Another bot may join.' : `The player stays out until you lift the kick${until}.`
+    const question = html`Kick ${playerName(target)} (seat ${seat}, account ${text(account)})? ${outcome}`
     const reason = await askReason(question, 'Kick')
     if (reason !== undefined) await act('room.kick', { room, player, reason }, html`Kicked ${playerName(target)}.`)
   }

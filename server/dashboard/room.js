@@ -7,6 +7,7 @@ import { bytes, count, facts, href, LOADING, milliseconds, panel, table, text } 
 import { redraw } from './redraw.js'
 import { noticePanel, playerButtons, playerName, roomButtons } from './room-controls.js'
 import { entitiesPanel, pickedPanel } from './room-entities.js'
+import { kicksPanel, watchKicks } from './room-kicks.js'
 import { roomMap } from './room-map.js'
 import { pastMoment, pastPanel, shotPanel } from './room-past.js'
 
@@ -20,6 +21,8 @@ const MIN_BYTES = 0.05
 
 /** What the operator has chosen in the room that is shown. @type {{ room: string } & import('./room-entities.js').Query} */
 let query = { room: '' }
+/** The room of the newest report. @type {string | undefined} */
+let liveRoom
 
 /** @type {import('./room-entities.js').Choose} */
 function choose(change) {
@@ -30,8 +33,12 @@ function choose(change) {
 /** @param {string} room */
 export function roomView(room) {
   if (query.room !== room) query = { room }
+  const kicks = watchKicks(room)
+  // The page of a room that has just fallen asleep stays, because its replay buffer can still be downloaded.
+  if (kicks !== undefined && kicks.state !== 'running' && liveRoom !== room) return sleepingView(kicks)
   /** @type {RoomReport | undefined} */
   const live = watch('room.view', query, POLL_MS, { keepsLast: true })
+  liveRoom = live?.id
   if (live?.id !== room) return html`<div class="title"><h1>${text(room)}</h1></div>${LOADING}`
   const { levelKey, chosen } = live
   const staleness = stalenessOf('room.view')
@@ -50,8 +57,15 @@ export function roomView(room) {
     </div>
     ${pastPanel(past, query)}${map === undefined ? nothing : panel('Map', map, { note })}
     <div class="stack">${shotPanel(past)}${roomPanel(live)}${pickedPanel(moment, past ? undefined : room)}</div>
-    ${playersPanel(live)}${entitiesPanel(moment, shown, choose)}
+    ${playersPanel(live)}${kicksPanel(kicks)}${entitiesPanel(moment, shown, choose)}
     ${bytesPanel(live)}${messagesPanel(live)}${attributesPanel(live)}${statePanel(live)}${timersPanel(live)}${noticePanel(notices, notices.length, room)}`
+}
+
+/** @param {import('./room-kicks.js').KickPage} kicks */
+function sleepingView(kicks) {
+  return html`<div class="title"><h1>${text(kicks.room)}</h1>
+      <span id="room-state" class="badge dim">${kicks.state === 'asleep' ? 'asleep' : 'not running here'}</span>
+    </div>${kicksPanel(kicks)}`
 }
 
 /** @param {number | undefined} seat @param {boolean} isPast */
@@ -89,13 +103,13 @@ function playersPanel(live) {
  * @param {RoomReport} live
  * @param {RoomReport['players'][number]} player
  */
-function playerRow({ id: room, chosen }, player) {
+function playerRow(live, player) {
   const { seat, account, team, state, link, loss, stats, attributes } = player
-  const isChosen = seat === chosen?.seat
+  const isChosen = seat === live.chosen?.seat
   return [
     html`<button aria-pressed=${isChosen} @click=${() => choose({ seat: isChosen ? 0 : seat })}>${seat}</button>`,
     playerName(player),
-    playerButtons(room, player),
+    playerButtons(live, player),
     account === undefined ? '' : html`<a href=${href('players', account)}>${text(account)}</a>`,
     team || '',
     html`<span class="badge ${state === 'away' ? 'warn' : state === 'playing' ? 'good' : 'dim'}">${STATES[state] ?? state}</span>`,

@@ -1,7 +1,7 @@
 // @ts-check
 /** The list of rooms, and the way into one of them. */
 import { watch } from './calls.js'
-import { html } from './lit-html.js'
+import { html, nothing } from './lit-html.js'
 import { count, href, LOADING, panel, table, text } from './parts.js'
 import { redraw } from './redraw.js'
 import { roomView } from './room.js'
@@ -48,7 +48,16 @@ function roomPanel({ count: all, rooms, missing }) {
   )
   const title = `${count(all)} ${all === 1 ? 'room' : 'rooms'}`
   const note = rooms.length < all ? `Showing ${rooms.length}: held and failing rooms, and the fullest.` : ''
-  return panel(title, [gaps, table(heads, rows, { id: 'room-list', empty })], { wide: true, note })
+  const id = search.trim()
+  const sleeping =
+    id === ''
+      ? html`<p class="dim">To see the kicks of a room that sleeps, type its whole id.</p>`
+      : html`<p><a href=${href('rooms', id)}>Look for a sleeping room with the id ${text(id)}</a></p>`
+  const isListed = rooms.some((room) => room.id === id)
+  return panel(title, [gaps, table(heads, rows, { id: 'room-list', empty }), isListed ? nothing : sleeping], {
+    wide: true,
+    note,
+  })
 }
 
 /** @param {RoomList['rooms'][number]} room */

@@ -34,6 +34,7 @@ export type { RoomListing } from './room/api/room-listing.ts'
 export type {
   Destination,
   Interest,
+  Kick,
   Player,
   PlayerStats,
   Room,

@@ -42,6 +42,7 @@ import { keepingGivenUpEffects } from './operations/given-up-effects-file.ts'
 import { HealthAndMetrics, metricsAccess, OPERATIONS_PATHS } from './operations/health-and-metrics.ts'
 import { MatchRecordingFiles } from './operations/match-recording-files.ts'
 import { RefusalLog } from './operations/refusal-log.ts'
+import { RoomKicks } from './operations/room-kicks.ts'
 import { LOG_CLOCK, serverLog } from './operations/server-log.ts'
 import { checkRuntime } from './platform/detect-js-runtime.ts'
 import { eventLoopWait } from './platform/event-loop-wait.ts'
@@ -193,7 +194,7 @@ async function assemble<S extends Shape>(
   const parts = { accounts, bans, url, front, rtc, host, ownLobby, operations, hasUnstoredMatches: () => !isStored }
   await startWith(app, { ...parts, players, cluster, log, isClosed: () => isClosed })
   const http = { answerPage: attachedPageRoute(page, log, findFile), hasRoute: gameRoutes?.has }
-  const server = serverOf({ ...parts, ...http, parking, cluster: cluster?.operator })
+  const server = serverOf({ ...parts, ...http, parking, kicks: rooms.kicks, cluster: cluster?.operator })
   gameRoutes?.open(server as unknown as Server)
   return server
 }
@@ -265,7 +266,9 @@ async function openRooms<S extends Shape>(
   }
   const bans: ServerBans = await ServerBans.start(host.bans, options, log, record, { writer: durableBans, unlist })
   opened.push(bans)
-  const accounts = database?.openAccounts(host, record, kept?.hostOptions.keeper)
+  const keeper = kept?.hostOptions.keeper
+  const accounts = database?.openAccounts(host, record, keeper)
+  const kicks = new RoomKicks({ host, keeper, saves: database?.saves, cluster: cluster?.operator, ...outsideWorld() })
   // Only a built game has a code hash. An app that calls `serve` itself keeps control of its process.
   const defaultHangMs = options.codeHash === undefined ? undefined : DEFAULT_HANG_MS
   const hangLimit = limitHangs(
@@ -287,6 +290,7 @@ async function openRooms<S extends Shape>(
     database,
     outbox,
     bans,
+    kicks,
     files,
     crashFolder,
     accounts,
@@ -332,10 +336,10 @@ function watchedOf<S extends Shape>(
 
 /** What the console shows of the rooms. */
 function shownOf<S extends Shape>(rooms: Awaited<ReturnType<typeof openRooms<S>>>) {
-  const { host, cluster, kept, ownLobby, database, outbox, bans, accounts, record } = rooms
+  const { host, cluster, kept, ownLobby, database, outbox, bans, kicks, accounts, record } = rooms
   const lobby = () => cluster?.operator.lobby ?? ownLobby?.lobby
   const stores = { database, outbox, bans, accounts, record, keeper: kept?.hostOptions.keeper }
-  return { ...stores, lobby, host: host as unknown as RoomHost, shard: cluster }
+  return { ...stores, kicks, lobby, host: host as unknown as RoomHost, shard: cluster }
 }
 
 /** Both times count from now. Returns whether all kept matches are stored. */

@@ -13,7 +13,9 @@ import type { ServerStats } from './host/server-stats.ts'
 import type { StandaloneLobby } from './lobby/standalone-lobby.ts'
 import type { LobbyApi } from './lobby/state/lobby-api.ts'
 import type { DrainOptions, HealthAndMetrics } from './operations/health-and-metrics.ts'
-import type { Room } from './room/api/rules-api.ts'
+import type { RoomKicks } from './operations/room-kicks.ts'
+import type { Kick, Room } from './room/api/rules-api.ts'
+import { checkedKickId } from './room/seats/kicks.ts'
 import type { ServerBans } from './server-bans.ts'
 import type { ServerCluster } from './shard/options.ts'
 import type { BanOptions } from './store/stored-bans.ts'
@@ -55,6 +57,16 @@ export interface Server<S extends Shape = Shape> {
    * and rejects with NOT_READY if another shard runs it. `game` is the id of an additional game.
    */
   deleteWorld(room: string, game?: string): Promise<void>
+  /**
+   * Lists the kicks of a room that runs or sleeps, the oldest first. Rejects with ROOM_NOT_FOUND if there is no such room,
+   * and with NOT_READY if another shard runs it.
+   */
+  kicks(room: string): Promise<readonly Kick[]>
+  /**
+   * Lifts one of `kicks`, without waking a room that sleeps. Resolves when a crash cannot undo that, or with false if no
+   * kick has this `id`. It rejects as `kicks` does. After NOT_READY, the kick may be lifted or not, so repeat the call.
+   */
+  liftKick(room: string, id: string): Promise<boolean>
   /** Clears the statistics of how late ticks began, to start a new measurement. */
   resetLateness(): void
   /**
@@ -104,6 +116,7 @@ export interface ServerParts<S extends Shape>
   readonly rtc: RtcSignallingRoute
   readonly host: RoomHost<S>
   readonly bans: ServerBans
+  readonly kicks: RoomKicks
   readonly ownLobby: StandaloneLobby | undefined
   readonly parking: ClientParking
   readonly operations: HealthAndMetrics
@@ -143,6 +156,8 @@ export function serverOf<S extends Shape>(made: ServerParts<S>): Server<S> {
     ban: (subject, options) => made.bans.ban(subject, options),
     unban: (subject) => made.bans.unban(subject),
     deleteWorld: (room, game) => host.sleeping.delete(room, game),
+    kicks: async (room) => (await made.kicks.list(room)).kicks,
+    liftKick: async (room, id) => (await made.kicks.lift(room, checkedKickId(id))).length > 0,
     drainMs: operations.drainMs,
     limitsMemory: host.runner.loop.headroom.memory !== undefined,
     parking: made.parking,

@@ -56,6 +56,43 @@ export function actionTasks(rig: ConsoleRig): void {
     await page.locator('h1', { hasText: 'Rooms' }).waitFor()
   })
 
+  it('a kick is listed with its name and reason as text, and is lifted', async () => {
+    await Promise.all([rig.join('lifted', undefined, 'lifted-eve'), rig.join('lifted', 'Bob')])
+    const page = await rig.open('rooms/lifted')
+    await rowOfEve(page).getByRole('button', { name: 'Kick' }).click()
+    await confirm(page, 'Kick', CHAT)
+    const row = page.locator('#room-kicks tr', { hasText: SHOWN_NAME })
+    await row.getByText(SHOWN_CHAT).waitFor()
+    await rig.shoot(page, 'kicks')
+    await row.getByRole('button', { name: 'Lift' }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Lift' }).click()
+    await page.locator('#report .good').getByText('Lifted the kick of').waitFor()
+    await page.getByText('No player is kicked.').waitFor()
+    await rig.join('lifted', undefined, 'lifted-eve')
+  })
+
+  if (rig.starter === 'quest')
+    it('a kick is found and lifted while its room sleeps', async () => {
+      const room = 'sleeper'
+      await Promise.all([rig.join(room, undefined, 'sleeper-eve'), rig.join(room, 'Bob', 'sleeper-bob')])
+      const { players } = await rig.call<{ players: { id: string; isBot: boolean }[] }>('room.view', { room })
+      for (const { id } of players.filter(({ isBot }) => !isBot))
+        await rig.call('room.kick', { room, player: id, reason: 'Be kind.' })
+      await expect.poll(() => rig.call('room.kicks', { room }), PATIENCE).toMatchObject({ state: 'asleep', count: 2 })
+      const page = await rig.open('rooms')
+      await page.getByLabel('Find a room').fill(room)
+      await page.getByRole('link', { name: 'Look for a sleeping room' }).click()
+      await page.locator('#room-state', { hasText: 'asleep' }).waitFor()
+      await page.locator('#room-kicks tr', { hasText: 'Bob' }).getByRole('button', { name: 'Lift' }).click()
+      await page.getByRole('dialog').getByRole('button', { name: 'Lift' }).click()
+      await page.locator('#report .good').getByText('Lifted the kick of').waitFor()
+      await expect.poll(() => page.locator('#room-kicks tbody tr').count(), PATIENCE).toBe(1)
+      await rig.shoot(page, 'kicks-asleep')
+      expect(await rig.call('room.kicks', { room })).toMatchObject({ state: 'asleep', count: 1 })
+      await rig.join(room, 'Bob', 'sleeper-bob')
+      await expect(rig.join(room, undefined, 'sleeper-eve')).rejects.toMatchObject({ code: 'KICKED' })
+    })
+
   if (rig.way !== 'dev')
     return void it("the author's actions are refused in production, and a reader's kick, too", async () => {
       await rig.join('guarded')

@@ -146,6 +146,7 @@ export class ConsoleRig {
     this.#parts.project = project
     // `nameOf` removes the characters that these tests are about. Other games do not use it.
     project.change('src/server.ts', 'nameOf(player,', 'Object(player.options).name || nameOf(player,')
+    if (this.starter === 'quest') project.change('src/server.ts', "id === 'main'", "id === 'main' || id === 'sleeper'")
     if (this.way.endsWith('PostgreSQL')) this.#parts.postgres = await startPostgres([])
     // `strike` saves nothing, so its players have accounts only with this setting.
     Object.assign(project.variables, { TICKMESH_DATABASE: this.database, LOG_LEVEL: 'info' })

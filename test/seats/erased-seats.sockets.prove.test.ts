@@ -19,7 +19,7 @@ function namesIn(file: string): string[] {
   return ['Annabel', 'Kicked', 'Zebediah'].filter((name) => texts.some((text) => text.includes(name)))
 }
 
-it('erasing an account reaches its saved seats, also in earlier states and a restored backup', {
+it('erasing an account reaches its saved seats and kicks, also in earlier states and a restored backup', {
   timeout: 60_000,
 }, async () => {
   const folder = mkdtempSync(joinPath(tmpdir(), 'tickmesh-erased-seats-'))
@@ -51,7 +51,7 @@ it('erasing an account reaches its saved seats, also in earlier states and a res
   const first = await start({})
   const [, , kicked] = await Promise.all(['Annabel', 'Zebediah', 'Kicked'].map(first.enter))
   const table = first.server.rooms.get('table')
-  table.call(() => table.kick(kicked))
+  table.call(() => table.kick(kicked, 'Goodbye, Kicked.'))
   await vi.waitFor(() => expect(left).toHaveLength(1))
   await first.server.close()
 
@@ -60,7 +60,8 @@ it('erasing an account reaches its saved seats, also in earlier states and a res
   await second.enter('Annabel')
   await second.server.rooms.get('table').save()
   await backUp(database, backup)
-  expect(namesIn(backup)).toEqual(['Annabel', 'Zebediah'])
+  expect(namesIn(backup)).toEqual(['Annabel', 'Kicked', 'Zebediah'])
+  await second.server.accounts.delete('Kicked-id')
   await second.server.accounts.delete('Zebediah-id')
   await vi.waitFor(() => expect(left.splice(1)).toEqual([['Zebediah-id', 'Zebediah']]), 10_000)
   await second.server.close()

@@ -21,6 +21,34 @@ it('a kick keeps its player out of that room, until the rules allow a return', a
   expect((await match.join({ guest: 'bob' })).seat).toBe(2)
 })
 
+it('the rules list their kicks and lift one, and a call reads its own changes until it is undone', async () => {
+  const { match, sit } = cardTable({}, {}, cardGame({ maxPlayers: 3 }))
+  for (const name of ['ann', 'bob', 'cy']) await sit(name, { options: { name } })
+  const { room } = match
+  const [, bob, cy] = room.players.values()
+  const names = () => room.kicks.map(({ name }) => name)
+  const listed = { id: bob.id, account: bob.identity.id, name: 'bob', isNameUnverified: true, message: 'Go home.' }
+  const { id } = cy
+  room.call(() => {
+    room.kick(bob, 'Go home.')
+    room.kick(cy)
+    expect(names()).toEqual(['bob', 'cy'])
+  })
+  await match.run(1_000)
+  expect(room.kicks[0]).toEqual({ ...listed, atMs: expect.any(Number) })
+  const undone = () => {
+    expect([room.liftKick(id), room.liftKick(id), names()]).toEqual([true, false, ['bob']])
+    throw new Error('undone')
+  }
+  expect(() => room.call(undone)).toThrow('undone')
+  expect(() => room.call(() => room.liftKick(undefined))).toThrow('no string')
+  expect(() => room.liftKick(id)).toThrow('outside a call')
+  expect(names()).toEqual(['bob', 'cy'])
+  room.call(() => room.liftKick(id))
+  await match.join({ guest: 'cy' })
+  await expect(match.join({ guest: 'bob' })).rejects.toMatchObject({ code: 'KICKED' })
+})
+
 it.each([
   ['connected', true],
   ['away', true],
@@ -52,10 +80,11 @@ it('a kicked player cannot watch', LONG, async () => {
 it('a room forgets the oldest of 1,000 kicks, and says so', () => {
   const events = []
   const kicks = new Kicks(
-    { afterLogged: (run) => run(true) },
-    { id: 'main', hashOf, log: ({ event }) => events.push(event) },
+    { commit: { afterLogged: (run) => run(true) }, transaction: { onCommit: (run) => run(), onUndo() {} } },
+    { id: 'main', hashOf, wallMs: () => 0, log: ({ event }) => events.push(event) },
   )
-  for (let n = 0; n <= 1_000; n++) kicks.add({ who: { identity: `p${n}` } }, { code: 'KICKED', message: '' })
+  for (let n = 0; n <= 1_000; n++)
+    kicks.add({ who: { identity: `p${n}` }, connection: {} }, { code: 'KICKED', message: '' }, {})
   expect([kicks.refusalOf('p0'), kicks.refusalOf('p1')?.code, events]).toEqual([
     undefined,
     'KICKED',

@@ -178,13 +178,17 @@ export const IN_RULES: Operations<RulesScope> = {
     room.kick(player(n), `kick ${n}`)
     room.allowReturn()
   },
+  'Room.liftKick'({ room, player }, n) {
+    room.kick(player(n), `kick ${n}`)
+    room.liftKick(room.kicks[0]?.id ?? '')
+  },
   'Room.travel': ({ room, player }, n) => room.travel(player(n + 1), { room: 'cave', options: { n } }),
   'Room.close': ({ room }, n) => room.close(`close ${n}`),
 }
 
 /** The members that change nothing, by type. */
 export const READ_ONLY: Readonly<Record<string, string>> = {
-  Room: 'board canSpawn effectsDone find id joining level options players ranked seats stats tick world',
+  Room: 'board canSpawn effectsDone find id joining kicks level options players ranked seats stats tick world',
   Player: 'awayMs connected hasLeft id identity idleMs isBot options seat stats watching',
   EntityBase: 'alive id type',
   List: 'at find findIndex includes indexOf max toArray',

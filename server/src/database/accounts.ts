@@ -71,7 +71,7 @@ export interface Accounts extends Leaderboards, CharacterEdits, DeliveryAdmin {
   /**
    * Deletes the account's characters with their save history, its names, scores and logins. A ban stays. If its
    * character is in a room, the player is removed first. Its pending effects are still delivered, and `get` lists them
-   * until then. Their answers, and its pending deliveries, are deleted. Its saved seats become anonymous.
+   * until then. Their answers, and its pending deliveries, are deleted. Its saved seats and kicks become anonymous.
    * Within a second, every shard removes it from all rooms, with `onLeave`, and from the lobby.
    */
   delete(account: string): Promise<void>

@@ -1,20 +1,17 @@
-/** Takes an erased account out of the seats that worlds have saved, also in their earlier states. It reads all worlds. */
-import { type IncrementalWork, runToCompletion } from '@tickmesh/shared/internal'
+/** Takes an erased account out of the seats and kicks that worlds have saved, also in their earlier states. It reads all worlds. */
+import { runToCompletion } from '@tickmesh/shared/internal'
 import { withErasedSeats } from '../features/worlds/erased-seats.ts'
 import type { Requests } from '../store/database.ts'
 import { WORLD_PREFIX } from '../store/row-key.ts'
 import type { Given, Operation, Result, WorldState } from '../store/store-api.ts'
-import { piecesOf } from '../store/world-pieces.ts'
 import type { TickTimer } from '../tick/tick-timer.ts'
 import { withPieces } from './read-all-saves.ts'
+import { runInSlices, textOf } from './read-stored-world.ts'
 import type { SqliteStore } from './sqlite-store.ts'
-
-/** Ticks get their turn after this many steps of reading one world. */
-const STEPS_AT_ONCE = 64
 
 /**
  * Call this after `deleteAccount`, from when on no save adds such a seat. It also rewrites the worlds of rooms that are
- * awake, in case those crash before their next save. Returns whether any world had a seat.
+ * awake, in case those crash before their next save. Returns whether any world had a seat or a kick.
  */
 export async function eraseSavedSeats(database: Requests, timer: TickTimer, account: string): Promise<boolean> {
   let hadSeat = false
@@ -43,32 +40,6 @@ export function eraseSavedSeatsInCopy(store: SqliteStore, isErased: (account: st
       if (content !== undefined) askNow(store, 'replaceWorld', { ...state, content })
     }
     after = states.at(-1)?.key
-  }
-}
-
-async function textOf(database: Requests, state: WorldState): Promise<string> {
-  const pieces = piecesOf(state)
-  if (pieces === undefined) return state.data
-  let text = ''
-  for (let at = 0; at < pieces.count; at++) {
-    const piece = await database.request('worldPiece', { key: state.key, chain: pieces.chain, at })
-    if (piece !== null) text += piece
-    // A save has replaced the chain meanwhile, or the world is damaged.
-    else return textOfNewer(database, state)
-  }
-  return text
-}
-
-async function textOfNewer(database: Requests, { key, serial, data }: WorldState): Promise<string> {
-  const now = serial === 0 ? (await database.request('history', { key }))?.now : undefined
-  return !now?.data || now.data === data ? '' : textOf(database, { key, serial, ...now, data: now.data })
-}
-
-async function runInSlices<Done>(timer: TickTimer, work: IncrementalWork<Done>): Promise<Done> {
-  for (let steps = 1; ; steps++) {
-    const step = work.next()
-    if (step.done === true) return step.value
-    if (steps % STEPS_AT_ONCE === 0) await new Promise<void>((resolve) => timer.wakeAt(timer.nowMs(), resolve))
   }
 }
 

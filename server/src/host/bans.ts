@@ -70,9 +70,11 @@ export class Bans {
   }
 
   /** Whether a ban could remove a client, or a player whose seat is kept. */
+  /** Kicks count, because an erasure must reach them. */
   #hasPeople(): boolean {
     for (const { info } of this.#clients) if (info.isBot !== true) return true
-    for (const { seats } of this.#rooms.values()) if (seats.players.some(({ who }) => who.isBot !== true)) return true
+    for (const { seats, kicks } of this.#rooms.values())
+      if (kicks.rows.size > 0 || seats.players.some(({ who }) => who.isBot !== true)) return true
     return false
   }
 

@@ -1,6 +1,7 @@
 /**
  * Removes the players, spectators and lobby visitors of erased accounts. An erasure changes the revision of the bans, which
  * each server polls. The server then asks which of its accounts are erased. An account that has joined since may stay.
+ * The kicks of erased accounts become anonymous.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { ACCOUNT_ERASED } from '@tickmesh/shared/internal'
@@ -56,6 +57,7 @@ export class Erasures {
       // A room that still wakes has yet to get its saved seats.
       if (room.saves?.isWaking !== true) this.#checkedRooms.add(room)
       for (const { who } of room.seats.players) identities.push(who.identity)
+      for (const { account } of room.kicks.rows.values()) identities.push(account)
     }
     this.#mustCheckAll = false
     return [...new Set(identities.flatMap((identity) => accountOf(identity) ?? []))]
@@ -65,13 +67,18 @@ export class Erasures {
     const { clients, rooms, clock } = this.#parts
     const byAccount = new Map(erasures.map((erasure) => [erasure.account, erasure]))
     const erasureOf = (identity: unknown) => byAccount.get(accountOf(identity) ?? '')
-    for (const { seats, time } of rooms.values())
+    const isErased = (identity: unknown, joinedMs = Number.NEGATIVE_INFINITY) => {
+      const erasure = erasureOf(identity)
+      return erasure !== undefined && joinedMs <= erasure.atMs
+    }
+    for (const { seats, kicks, time } of rooms.values()) {
+      if (kicks.erase(({ account, joinedMs }) => isErased(account, joinedMs))) time.handle.markActive()
       for (const { who, connection } of [...seats.players]) {
-        const erasure = erasureOf(who.identity)
-        if (erasure === undefined || (who.joinedMs ?? Number.NEGATIVE_INFINITY) > erasure.atMs) continue
+        if (!isErased(who.identity, who.joinedMs)) continue
         time.handle.markActive()
         connection.end(ERASED)
       }
+    }
     for (const client of clients) {
       const erasure = erasureOf(client.identity)
       if (erasure !== undefined && erasure.agoMs <= clock.nowMs() - client.openedMs)
@@ -80,8 +87,8 @@ export class Erasures {
   }
 }
 
-/** True for a room that has migrated or restarted, and for one that has woken, and may have saved seats. */
-function mayHaveMissedErasure({ lifecycle, saves }: ServerRoom): boolean {
+/** True for a room that has migrated or restarted, and for one that has woken, and may have saved seats or kicks. */
+function mayHaveMissedErasure({ lifecycle, saves, kicks }: ServerRoom): boolean {
   if (lifecycle.hasResumed) return true
-  return saves?.run.world !== undefined && !saves.isWaking && saves.characters === undefined
+  return saves?.run.world !== undefined && !saves.isWaking && (saves.characters === undefined || kicks.rows.size > 0)
 }

@@ -108,7 +108,7 @@ export function assembleCore(
   const graces = new GracePeriods(game, options)
   states.add(graces.ofRoom)
   states.add(graces.ofPlayers)
-  const kicks = new Kicks(commit, options)
+  const kicks = new Kicks({ commit, transaction: match.transaction }, options)
   states.add(kicks.rows)
   match.sim.context.referred = new EntityIdReuseGuard(match, players, states)
   if (rules.interest !== undefined) match.sim.world.opaqueIds = features.add(new OpaqueIdSource(match, players))

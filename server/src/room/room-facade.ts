@@ -22,7 +22,7 @@ import { checkedData, checkedKey } from './api/check-timer-and-effect-data.ts'
 import { optionsForRules } from './api/creation-options.ts'
 import { checkedGrace, type Grace } from './api/grace.ts'
 import { checkedListing, isLocked, type RoomListing, withSeats } from './api/room-listing.ts'
-import type { Destination, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
+import type { Destination, Kick, Player, Ranked, RoomStats, Timer } from './api/rules-api.ts'
 import { packToClient } from './connection/player-connection.ts'
 import type { EffectsOptions, SideEffectQueue } from './effects/side-effect-queue.ts'
 import type { FeatureRegistry } from './extension/feature-registry.ts'
@@ -47,8 +47,9 @@ import type { HookRunner } from './rules/hook-runner.ts'
 import { pick, randomInt, shuffle } from './rules/random-choices.ts'
 import type { TickTimers } from './rules/tick-timers.ts'
 import { changeGrace, type GraceParts } from './seats/change-grace.ts'
-import type { Kicks } from './seats/kicks.ts'
+import { checkedKickId, type Kicks } from './seats/kicks.ts'
 import type { OutgoingPlayerTransfers } from './seats/outgoing-player-transfers.ts'
+import { playerNameOf } from './seats/player-name.ts'
 import { refuseToll } from './seats/refuse-toll.ts'
 import type { Seats } from './seats/seats.ts'
 
@@ -411,12 +412,18 @@ export class RoomFacade {
       )
     const kicked = this.#tell(player, 'room.kick', (leaving) => this.#ignoreMessages(leaving))
     if (kicked === undefined) return
-    const { match, output, kicks } = this.#parts
+    const { match, output, kicks, features } = this.#parts
     const reason = { code: 'KICKED', message, ...(options.mayReturn === true && { mayReturn: true }) } as const
-    dismissAtCommit(match.transaction, kicked, reason, () => {
-      kicks.add(kicked, reason)
-      output.dismissOnceLogged(kicked, reason)
-    })
+    kicks.add(kicked, reason, playerNameOf(features.services, kicked))
+    dismissAtCommit(match.transaction, kicked, reason, () => output.dismissOnceLogged(kicked, reason))
+  }
+
+  get kicks(): readonly Kick[] {
+    return this.#parts.kicks.list()
+  }
+
+  liftKick(id: string): boolean {
+    return this.#awake.kicks.lift(checkedKickId(id)).length > 0
   }
 
   allowReturn(...who: [identity?: unknown]): void {
@@ -428,8 +435,9 @@ export class RoomFacade {
         'room.allowReturn got no account.',
         'Pass a `player.identity` or its `id`. To let all kicked players return, pass nothing.',
       )
-    const { match, kicks } = this.#awake
-    match.transaction.onCommit(() => kicks.allowReturn(account))
+    const { kicks } = this.#awake
+    if (account === undefined) kicks.lift()
+    else kicks.allowReturn(account)
   }
 
   setGrace(grace: Grace | undefined): void {

@@ -81,7 +81,7 @@ export interface Save {
   readonly reclaims?: readonly Hold[] | undefined
   /** Added to the outbox, as by `addEffects`. */
   readonly effects?: readonly OutboxEffect[] | undefined
-  /** The accounts that have a seat in the world, each with the `atMs` of its erasure, if the room knows of one. */
+  /** The accounts that have a seat or a kick in the world, each with the `atMs` of its erasure, if the room knows of one. */
   readonly seated?: readonly { readonly account: string; readonly erasedMs?: number | undefined }[] | undefined
 }
 

@@ -107,7 +107,7 @@ export function partsOf(rules: Partial<Rules<Walkers>> = {}, more: Partial<RoomO
   const inbox = new MessageInbox(match, hooks, time, changes, options)
   const graces = new GracePeriods(walkers, options)
   const commit = new Commit(options.standby)
-  const kicks = new Kicks(commit, options)
+  const kicks = new Kicks({ commit, transaction: match.transaction }, options)
   const notifier = new RoomNotifier({ match, time, players, changes, features, graces }, options)
   const inputQueue = new InputPacketQueue(4, options.clock, time.poller)
   const teams = new PlayerTeams(match, players, () => undefined, options)

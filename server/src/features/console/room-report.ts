@@ -1,6 +1,7 @@
 /** All that the console shows of a room at this moment. Looking changes nothing in the match, and wakes nothing. */
-import { isRecord, whyNotIdle } from '@tickmesh/shared/internal'
+import { whyNotIdle } from '@tickmesh/shared/internal'
 import type { ServerPlayer } from '../../room/players/player.ts'
+import { playerNameOf } from '../../room/seats/player-name.ts'
 import { accountOf } from '../../store/account.ts'
 import type { ServerRoom } from '../server-room.ts'
 import { type InspectionQuery, inspectTick } from './tick-inspection.ts'
@@ -34,6 +35,7 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
     tickRate,
     tick: stats.tick,
     state: lifecycle.isHeld ? 'held' : time.state === 'running' && stats.isResting ? 'resting' : time.state,
+    isPersistent: room.saves?.run.world !== undefined,
     notices: room.notifier.announcement.running,
     awake:
       stats.isResting || lifecycle.isHeld || time.state === 'paused' || awakeBecause === ''
@@ -63,21 +65,6 @@ export function reportOf(room: ServerRoom, query: InspectionQuery = {}, firstSea
     messages: [...traffic.messages],
     bytes: traffic.bytesOf(chosen ? [chosen] : listed.slice(0, MAX_PLAYERS)),
     moment: inspectTick(match.sim.world, { ...query, ...marks }),
-  }
-}
-
-function nameIn(holder: unknown): string | undefined {
-  return isRecord(holder) && typeof holder.name === 'string' && holder.name !== '' ? holder.name : undefined
-}
-
-export function playerNameOf({ saves }: ServerRoom, { who, attributes, forRules }: ServerPlayer) {
-  // Operators search for the name under which a character is saved.
-  const saved = saves?.characters?.slotOf(forRules)?.data.content.boards?.name
-  const assigned = saved || nameIn(attributes.now) || nameIn(who.identity)
-  return {
-    name: (assigned ?? nameIn(who.options))?.slice(0, SHORT),
-    /** Only the client vouches for the name, so it may be another player's. */
-    isNameUnverified: assigned === undefined && !forRules.isBot,
   }
 }
 

@@ -22,7 +22,7 @@ interface Attempt {
   readonly save: Save
   readonly row: RowChange
   world: PackedWorld
-  /** The accounts that have a seat in `world`. */
+  /** The accounts that have a seat or a kick in `world`. */
   accounts: readonly string[]
   readonly isLast: boolean
   done(outcome: SaveOutcome): void
@@ -38,7 +38,7 @@ export class SaveSender {
   /** Only a save with a world has one. */
   #attempt: Attempt | undefined
   #job: { cancel(): void } | undefined
-  /** `world` is the one that the chain ends with. `accounts` have a seat in any of its lines. */
+  /** `world` is the one that the chain ends with. `accounts` have a seat or a kick in any of its lines. */
   #written: { readonly chain: WorldChain; readonly world: PackedWorld; readonly accounts: Set<string> } | undefined
   /** Kept while a save is repeated. */
   #line: { readonly world: PackedWorld; readonly text: string } | undefined
@@ -128,7 +128,7 @@ export class SaveSender {
   #save(attempt: Attempt, database: Store, stored: Content, failed = () => this.#end(attempt, undefined)): void {
     // Encoding and pieces take time, in which the lease may have ended.
     if (!this.#host.mayAct()) return this.#end(attempt, undefined)
-    const { bytes: _bytes, seats: _seats, ...content } = { ...attempt.world, ...stored }
+    const { bytes: _bytes, people: _people, ...content } = { ...attempt.world, ...stored }
     const rows = attempt.save.rows.map((row) => (row === attempt.row ? { ...row, content } : row))
     const accounts = (piecesOf(stored) && this.#written?.accounts) ?? new Set(attempt.accounts)
     const seated = accounts.size > 0 && { seated: this.#erasures.seated(accounts) }
@@ -137,7 +137,7 @@ export class SaveSender {
       if (!answer.ok) return failed()
       if (typeof answer.result === 'object' && 'erasures' in answer.result) {
         this.#erasures.learn(answer.result.erasures)
-        // The lines of the chain may have such a seat.
+        // The lines of the chain may have such a seat or kick.
         this.#written = undefined
         return this.send(attempt.save, attempt.isLast, attempt.done)
       }

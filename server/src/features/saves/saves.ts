@@ -66,6 +66,8 @@ const POLL_MS = 20
 
 export class Saves {
   readonly database: Database
+  /** @internal The same, for a request whose failure is no outage. */
+  readonly quietDatabase: Database
   readonly boards: LeaderboardCache
   /** @internal */
   readonly worlds: WorldTakeoverRequests
@@ -115,6 +117,7 @@ export class Saves {
     })
     this.blamed = new BlamedRows(store, log)
     const quietDatabase = new Database(store, timer, () => {})
+    this.quietDatabase = quietDatabase
     const runs = () => [...this.#runs.keys()].flatMap(({ id }) => id ?? [])
     this.absentShards = new AbsentShards({ database: quietDatabase, log, mayAct, runs, nowMs: () => timer.nowMs() })
     this.#host = {
@@ -222,7 +225,7 @@ export class Saves {
     const allFields = () =>
       this.games.filter(({ rules }) => rules.character?.definition === definition).flatMap(savedFieldsOf)
     const isHandledOnServer = (name: string) => this.games.some(({ rules }) => deliveryNamesOf(rules).includes(name))
-    const { quietDatabase = database } = this.#host
+    const { quietDatabase } = this
     return new RoomSaves(
       { run, loads, owned, settled, allFields, isHandledOnServer, database, quietDatabase },
       parts,

@@ -29,7 +29,7 @@ import { removeInventory } from '../characters/saved-field-sync.ts'
 import type { SavedField } from '../characters/saved-fields.ts'
 import { WORLD_SAVE_AFTER_MS } from '../saves/save-session.ts'
 import { type SaveSessionWorld, WORLD_ROW } from '../saves/save-session-api.ts'
-import { savedSeatsIn } from './erased-seats.ts'
+import { peopleIn } from './erased-seats.ts'
 import { bytesOfWorld, type PackedWorld, packForSave, withWayBack } from './stored-world.ts'
 
 export interface WorldParts {
@@ -220,7 +220,7 @@ export class PersistentWorld implements SaveSessionWorld {
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { tick, ...packed, journal: yield* packing, ...(level && { level }) }
     const world = yield* withWayBack({ game: match.game, rules }, keyframe)
-    const content: PackedWorld = { ...(yield* packForSave(world)), seats: savedSeatsIn(notes) }
+    const content: PackedWorld = { ...(yield* packForSave(world)), people: peopleIn(notes) }
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
     this.#warnIfOld(world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }

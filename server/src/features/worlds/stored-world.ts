@@ -34,6 +34,7 @@ import { EFFECTS } from '../../room/effects/replicated-side-effects.ts'
 import { LAST_TICK } from '../../room/lifecycle/room-close-policy.ts'
 import { isPresent, releaseEntities, setPresent } from '../../room/match/seat-presence.ts'
 import { TIMERS } from '../../room/rules/tick-timers.ts'
+import type { KickRow } from '../../room/seats/kicks-state.ts'
 import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
 import type { Content } from '../../store/store-api.ts'
 import { IN_PIECES, PIECE_LETTERS } from '../../store/world-pieces.ts'
@@ -46,8 +47,14 @@ declare function atob(base64: string): string
 /** A world in pieces that a save has yet to send has only `bytes`. */
 export interface PackedWorld extends Content {
   readonly bytes?: Uint8Array
-  /** The seats in this world. Without this list, the save reads them from `data`. */
-  readonly seats?: readonly SavedSeat[]
+  /** Without this, the save reads them from `data`. */
+  readonly people?: WorldPeople
+}
+
+/** The parts of a world that name accounts. */
+export interface WorldPeople {
+  readonly seats: readonly SavedSeat[]
+  readonly kicks: readonly KickRow[]
 }
 
 /** The format of a single line. Add a format when the keyframe's layout changes, and keep reading these: worlds sleep for years. */

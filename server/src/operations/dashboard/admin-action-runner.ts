@@ -79,7 +79,7 @@ export class AdminActionRunner {
 
   async #route(action: Action, asked: Asked): Promise<unknown> {
     if (action.at === 'all') return this.#runOnAll(action, asked)
-    const owner = action.at === 'room' ? await this.#ownerOf(roomOf(asked.args)) : undefined
+    const owner = action.at === undefined ? undefined : await this.#ownerOf(roomOf(asked.args))
     return owner === undefined ? this.#runHere(action, asked) : this.#runThere(owner, asked)
   }
 

@@ -3,6 +3,7 @@ import type { Actions } from './admin-action.ts'
 import { DEV_ACTIONS } from './dev-actions.ts'
 import { EFFECT_ACTIONS } from './effect-actions.ts'
 import { ROOM_VIEW_ACTIONS } from './inspect-room-actions.ts'
+import { KICK_ACTIONS } from './kick-actions.ts'
 import { OPERATOR_ACTIONS } from './operator-actions.ts'
 import { OVERVIEW_ACTIONS } from './overview-actions.ts'
 import { PLAYER_ACTIONS } from './player-actions.ts'
@@ -16,6 +17,7 @@ export const ACTIONS: Actions = {
   ...ROOM_VIEW_ACTIONS,
   ...DEV_ACTIONS,
   ...OPERATOR_ACTIONS,
+  ...KICK_ACTIONS,
   ...REPLAY_ACTIONS,
   ...EFFECT_ACTIONS,
 }

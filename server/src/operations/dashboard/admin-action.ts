@@ -11,6 +11,7 @@ import type { LobbyApi } from '../../lobby/state/lobby-api.ts'
 import type { Log } from '../../log/log-line.ts'
 import type { AuditLog } from '../../store/audit-log.ts'
 import type { BanOptions } from '../../store/stored-bans.ts'
+import type { RoomKicks } from '../room-kicks.ts'
 import type { EventEntry } from './dashboard-state.ts'
 import type { ProblemCounts } from './last-minute-counters.ts'
 
@@ -38,6 +39,7 @@ export interface ConsoleParts {
     ban(subject: unknown, options?: BanOptions, by?: string): Promise<void>
     unban(subject: unknown, by?: string): Promise<void>
   }
+  readonly kicks: RoomKicks
   readonly accounts: Accounts | undefined
   readonly record: AuditLog
   lobby(): LobbyApi | undefined
@@ -67,6 +69,8 @@ export type Action = {
   | { readonly at?: undefined; run(args: Args, context: ActionContext): unknown }
   /** Runs on the shard that has the room `args.room`. */
   | { readonly at: 'room'; run(args: Args, context: RoomContext): unknown }
+  /** The same, but it runs here if no shard has that room. */
+  | { readonly at: 'owner'; run(args: Args, context: ActionContext): unknown }
   /** Runs on every shard. The caller gets a list of `ShardAnswer`, which has one entry on a single server. */
   | { readonly at: 'all'; run(args: Args, context: ActionContext): unknown }
 )

@@ -41,14 +41,6 @@ export const OPERATOR_ACTIONS: Actions = {
       return { account: accountOf(who.identity) }
     },
   },
-  'room.allow-return': {
-    needs: 'change',
-    at: 'room',
-    run(_args, { room }) {
-      refuseUnlessSteady(room)
-      room.forRules.call(() => room.forRules.allowReturn())
-    },
-  },
   'room.close': {
     needs: 'change',
     at: 'room',

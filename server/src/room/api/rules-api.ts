@@ -33,6 +33,23 @@ import type { RoomListing } from './room-listing.ts'
 import type { EffectRules } from './side-effect-api.ts'
 import type { WaitingRoomRules } from './waiting-room-api.ts'
 
+/** A kick that keeps a person out of a room. One that Tickmesh 0.9.0 has stored has only `id` and `message`. */
+export interface Kick {
+  /** For `liftKick`. It is the `id` that the player had, so clients may see it. */
+  readonly id: string
+  readonly message: string
+  /** In ms since 1970. */
+  readonly atMs?: number | undefined
+  /** Undefined if the player's identity has no account. */
+  readonly account?: string | undefined
+  /** The name of the player's character, or else the `name` in its attributes, its identity or its join options. */
+  readonly name?: string | undefined
+  /** True if the name is from the join options, which the client chooses. */
+  readonly isNameUnverified?: boolean | undefined
+  /** True if the account was erased. The kick still holds, but has lost its account, name and message. */
+  readonly isErased?: boolean | undefined
+}
+
 /** A timer that the game's server code has started. */
 export interface Timer {
   /**
@@ -524,6 +541,10 @@ export interface Room<S extends Shape = Shape> {
    * The room refuses this person from then on, also as a spectator, unless you pass `{ mayReturn: true }`.
    */
   kick(player: Player<S>, message?: string, options?: { readonly mayReturn?: boolean }): void
+  /** The kicks that keep people out of this room, the oldest first. Each read makes a new list. */
+  readonly kicks: readonly Kick[]
+  /** Lets the person of one of `kicks` join again. Returns false if no kick has this `id`. */
+  liftKick(id: string): boolean
   /** Lets a kicked player join this room again. Pass its `identity`, or its account id. Without one, all may return. */
   allowReturn(identity?: unknown): void
   /**

@@ -1,6 +1,8 @@
 /** How an optional feature, such as saves or spectators, plugs into a room. This interface is internal. Types only. */
+
 import type { CloseReason } from '@tickmesh/shared'
 import type { EpochTriple } from '@tickmesh/shared/internal'
+import type { Content } from '../../store/store-api.ts'
 import type { Ranked } from '../api/rules-api.ts'
 import type { HeldEffect } from '../effects/answering-calls.ts'
 import type { CarriedEffects } from '../effects/effect-outbox.ts'
@@ -166,4 +168,5 @@ interface CharacterSlot {
   readonly key: string | undefined
   /** Whether the running call has changed the character or its saved fields. */
   readonly isChangedInCall: boolean
+  readonly data: { readonly content: Pick<Content, 'boards'> }
 }
