@@ -90,6 +90,7 @@ export interface RunResult extends PlayCounts {
   readonly culprits?: Readonly<Record<string, number>>
   readonly 'lost-welcomes'?: Readonly<Record<string, number>>
   readonly people?: Readonly<Record<string, number>>
+  readonly 'waiting-room'?: Readonly<Record<string, number>>
   readonly 'saved-seats'?: Readonly<Record<string, number>>
   readonly routes?: Readonly<Record<string, number>>
   readonly erasures?: Readonly<Record<string, number>>
@@ -139,6 +140,7 @@ export const COUNTED = [
   'lost-welcomes',
   'growth',
   'people',
+  'waiting-room',
   'saved-seats',
   'routes',
   'erasures',

@@ -144,9 +144,11 @@ function Panel({ room, isWaiting, onLeave }: PanelProps) {
             <Invite />
           </div>
           {own?.isHost && own.isReady && (
-            <button type="button" className="quiet" onClick={() => room.send('start', {})}>
-              Start now
-            </button>
+            <div className="row">
+              <button type="button" className="quiet" onClick={() => room.send('start', {})}>
+                Start now
+              </button>
+            </div>
           )}
           <div className="chat">
             {[...chat].reverse().map(({ id, from, text }) => (

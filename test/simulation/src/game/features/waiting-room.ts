@@ -14,9 +14,9 @@ import type { KeptRoom } from '../../play/gameplay-api.ts'
 import type { MakeFeature } from '../feature.ts'
 import { type Sim, TICK_RATE } from '../schema.ts'
 
-const READY_MS = 9_000
-const HOST_MS = 13_000
-const GAME_MS = 4_000
+const READY_MS = { usual: 3_000, calm: 9_000 }
+const HOST_MS = { usual: 4_000, calm: 13_000 }
+const GAME_MS = 2_000
 const LOAD_MS = 120
 const MAX_READY_TICKS = 15 * TICK_RATE
 
@@ -69,8 +69,9 @@ export const waitingRoom: MakeFeature = (stage) => {
     play(page) {
       const { room } = page
       if (page.isSpectator) return
-      page.every(READY_MS, () => room.send('ready', { on: true }))
-      page.every(HOST_MS, () => {
+      const pace = stage.has('rest') ? 'calm' : 'usual'
+      page.every(READY_MS[pace], () => room.send('ready', { on: true }))
+      page.every(HOST_MS[pace], () => {
         const other = [...room.players.values()].find(({ seat }) => seat !== room.seat)
         room.send('kick', { id: other?.id ?? '' })
         room.send('start', {})
