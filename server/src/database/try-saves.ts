@@ -2,7 +2,9 @@
  * `@tickmesh/server/try-saves`, for `tickmesh diff`: tries a release and its rollback on the rows of a database, with the
  * code by which a server loads them. Games cannot rely on it.
  */
+
 import type { CompiledGame } from '@tickmesh/shared/internal'
+import { getOwn } from '@tickmesh/shared/internal'
 import { nameOf } from '../features/characters/character-data.ts'
 import { dryRunCharacter } from '../features/characters/character-load-dry-run.ts'
 import { readStored } from '../features/characters/stored-character.ts'
@@ -96,7 +98,7 @@ function loadCharacter(game: TriedGame, row: Content, previous?: TriedGame): Loa
   if (outcome === 'cut') return { verdict: 'cut', causes: cuts.map((cause) => ({ cause })), harms: true, content }
   const [before = {}, after = {}] = [row, content].map(({ data }) => readStored(data)?.data)
   const causes = Object.keys({ ...before, ...after }).flatMap((name) => {
-    const values = [before, after].map((data) => JSON.stringify(data[name]) ?? 'none')
+    const values = [before, after].map((data) => JSON.stringify(getOwn(data, name)) ?? 'none')
     return values[0] === values[1] ? [] : { cause: `${name} changes`, detail: values.map(shortened).join(' → ') }
   })
   return { verdict: 'converted', causes, harms: false, content }

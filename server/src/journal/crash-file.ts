@@ -23,8 +23,8 @@ import type { HandledAnswer } from '../room/rules/effect-answers.ts'
 import type { LateFailure } from '../room/rules/late-tick-runner.ts'
 import { ANY_DATA, COUNT, NAME, STRING } from '../room/state/state-change-validators.ts'
 
-/** Version 1 has no edits and no draws, and its deliveries are among the `answers`. */
-const VERSION = 2
+/** Version 1 has no edits and no draws, and its deliveries are among the `answers`. Version 2 has plain data as in journals of format 8. */
+const VERSION = 3
 const MAX_BYTES = 64 * 1024 * 1024
 const MAX_ITEMS = 1_048_576
 const LIMITS = { maxBytes: MAX_BYTES, maxDepth: MAX_CONTROL_DEPTH, maxElements: MAX_ITEMS, maxStringBytes: MAX_BYTES }
@@ -82,7 +82,7 @@ export function unpackCrash(file: Uint8Array, name: string): CrashReport {
   const version = isRecord(content) ? content.tickmeshCrash : undefined
   if (typeof version === 'number' && version > VERSION)
     throw new NetError('MALFORMED', `${name} is from a later release of Tickmesh.`, "Install the server's release.")
-  const report = version === 1 || version === VERSION ? readReport(content) : undefined
+  const report = version === 1 || version === 2 || version === VERSION ? readReport(content) : undefined
   if (report !== undefined) return report
   const remedy = 'Copy the file that the log line "crash-kept" names, in binary mode.'
   throw new NetError('MALFORMED', `${name} is not a crash file, or is damaged.`, remedy)

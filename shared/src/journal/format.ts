@@ -19,11 +19,14 @@ import { crc32, signedCrc32 } from './crc32.ts'
  */
 export const JOURNAL_MAGIC: readonly number[] = [0x89, 0x54, 0x4d, 0x4a, 0x0d, 0x0a, 0x1a, 0x0a]
 /** The formats are powers of two: the version has no checksum, and one wrong bit must not turn it into another. */
-const JOURNAL_VERSION = 8
+const JOURNAL_VERSION = 16
 /** An older format, which has no records of still ticks. */
 export const VERSION_WITHOUT_IDLE = 2
-/** Format 4 only lacks kinds of notes. Its readers would skip those, and apply a delivery twice. */
-export const READ_VERSIONS: readonly number[] = [1, VERSION_WITHOUT_IDLE, 4, JOURNAL_VERSION]
+/**
+ * Format 4 only lacks kinds of notes. Its readers would skip those, and apply a delivery twice. Format 8 has plain data
+ * of at most 8 levels, without keys such as `constructor`. Its readers would take other data for the file's damaged end.
+ */
+export const READ_VERSIONS: readonly number[] = [1, VERSION_WITHOUT_IDLE, 4, 8, JOURNAL_VERSION]
 /** Names the rules by which this release computes a tick. Each new file has it in its head. */
 export const STEP_RULES = 6
 /** The rules of a file that names none. Its edition may be even older (former-rules). */

@@ -11,7 +11,7 @@ import { decodeControl, encodeControl } from '../wire/messages/control-codec.ts'
 import { isCount, isRecord, isText } from '../wire/messages/message-checks.ts'
 import { is, listOf, optional, readerOf, record } from '../wire/messages/message-validators.ts'
 import { MAX_CONTROL_DEPTH } from '../wire/messages/msgpack-validator.ts'
-import { copyPlain, isObject } from '../wire/messages/plain-data.ts'
+import { copyPlain, isObject, setOwn } from '../wire/messages/plain-data.ts'
 import { FieldReadTracker } from './field-read-tracker.ts'
 import { rowsOf, valuesOf } from './raw-field-value.ts'
 import { describeGame } from './schema-description.ts'
@@ -146,8 +146,10 @@ export function unpackDowngrade(bytes: Uint8Array, game: CompiledGame, renames: 
   }
   const setAttributes =
     (list: string): UntypedConvert =>
-    (_old, next, _from, seat) =>
-      void Object.assign(next, byPlace.get(`${list} ${seat}`)?.values)
+    (_old, next, _from, seat) => {
+      for (const [name, value] of Object.entries(byPlace.get(`${list} ${seat}`)?.values ?? {}))
+        setOwn(next, name, value)
+    }
   const setEntity: UntypedEntityConvert = (old, next, _from, entity) => {
     const { values = {}, becomes } = byPlace.get(`entities ${old.id}`) ?? {}
     if (becomes === undefined) Object.assign(next, values)

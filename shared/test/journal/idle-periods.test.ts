@@ -67,8 +67,8 @@ describe('a journal of a room that rests', () => {
     expect(() => openJournal(bytes, sparks)).toThrow(expect.objectContaining({ what: 'corrupt' }))
   })
 
-  it.each([2, 4])('has format 8, and files of format %i still replay', (format) => {
-    expect(rested[JOURNAL_MAGIC.length]).toBe(8)
+  it.each([2, 4, 8])('has format 16, and files of format %i still replay', (format) => {
+    expect(rested[JOURNAL_MAGIC.length]).toBe(16)
     const replay = new Replay(openJournal(repacked(recordSim(6, 40), format), sparks))
     while (replay.step());
     expect(replay.tick).toBe(40)

@@ -79,7 +79,7 @@ describe('a journal', () => {
 
   it('of format 1 replays like a new recording of the same match, and damage in it is found', () => {
     const first = new Uint8Array(readFileSync(new URL('./version-1.tickmesh', import.meta.url)))
-    expect([first[8], sound[8]]).toEqual([1, 8])
+    expect([first[8], sound[8]]).toEqual([1, 16])
     expect(outcome(first)).toBe('sound')
     const [old, now] = [first, recordSim(6, 320)].map((bytes) => new Replay(openJournal(bytes, sparks)))
     for (const tick of [320, 300, 310, 40, 0]) {

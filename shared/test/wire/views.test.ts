@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { searchRounds } from '../../../scripts/rigs/rounds.ts'
 import { SeededRandom } from '../../src/index.ts'
-import { afterPatch } from '../../src/wire/messages/attribute-patch.ts'
+import { type AttributePatch, afterPatch } from '../../src/wire/messages/attribute-patch.ts'
 import { decodeControl, encodeControl } from '../../src/wire/messages/control-codec.ts'
 import { diffStates, diffViews } from '../../src/wire/messages/diff-attributes.ts'
 import { SERVER_CONTROL_LIMITS } from '../../src/wire/messages/msgpack-validator.ts'
@@ -11,7 +11,7 @@ import { isPlainObject, type PlainObject } from '../../src/wire/messages/plain-d
 import { unpackView } from '../../src/wire/views/view-reader.ts'
 import { packViewPatch, packWholeView } from '../../src/wire/views/view-writer.ts'
 
-const key = fc.constantFrom('a', 'b', 'c', '', '0', '7', '10', 'toString', 'länge')
+const key = fc.constantFrom('a', 'b', 'c', '', '0', '7', '10', 'toString', 'länge', '__proto__', '\ud83d', '\ufffd')
 const leaf = fc.oneof(
   fc.constantFrom(null, true, false, 0, 1, -1, 0.5, 2 ** 24, -(2 ** 24) - 1, 2 ** 53, 'a', 'Привет, 世界 🐺'),
   fc.integer(),
@@ -78,16 +78,19 @@ it('a client gets exactly the new view, from bytes that depend only on the value
 it("a state's patch keeps the order of its keys", async () => {
   await fc.assert(
     fc.property(versions, ([before, after]) => {
-      expect(JSON.stringify(afterPatch(before, diffStates(before, after) ?? {}))).toBe(JSON.stringify(after))
+      const sent = decodeControl(encodeControl(diffStates(before, after) ?? {}))
+      expect(JSON.stringify(sent.ok && afterPatch(before, sent.value as AttributePatch))).toBe(JSON.stringify(after))
     }),
     runs,
   )
 })
 
 it("a change at a state's deepest level fits into a control message", () => {
-  const nested = (value: number) => ({ a: { a: { a: { a: { a: { a: { a: { a: value } } } } } } } })
+  const nested = (value: number, levels = 64): PlainObject => ({ a: levels === 1 ? value : nested(value, levels - 1) })
   const packed = encodeControl(diffStates(nested(1), nested(2)), SERVER_CONTROL_LIMITS)
   expect(decodeControl(packed, SERVER_CONTROL_LIMITS).ok).toBe(true)
+  expect(received(nested(1), bytesFor(nested(1), nested(2)))).toEqual(nested(2))
+  expect(received({}, packWholeView(nested(1, 65)))).toBeUndefined()
 })
 
 it('a damaged message is refused, or has plain data', async () => {

@@ -144,9 +144,13 @@ export function unpackCharacter(
       if (!isPlain(data)) throw new Error('a migration returned no plain object')
     }
     refuseRenamed(fields, data as object, initial)
-    const fills = Object.entries(initial).map(([name, one]) => [name, stored.removed.includes(name) ? undefined : one])
+    const fills = Object.entries(initial).map(
+      ([name, one]) => [name, stored.removed.includes(name) ? undefined : one] as const,
+    )
     const whole: Values = {
-      ...Object.fromEntries(fills),
+      // A character that lacks nothing keeps the order of its keys.
+      ...(fills.some(([name, one]) => one !== undefined && !Object.hasOwn(data as object, name)) &&
+        Object.fromEntries(fills)),
       ...(data as object),
       ...shortenedTimers(fields, data as Values),
     }

@@ -4,7 +4,7 @@ import { isRecord } from '@tickmesh/shared/internal'
 import { type DataFormat, type Measure, utf8Length } from '../../room/drafts/frozen-versions.ts'
 
 /** Below the character itself. */
-const MAX_DEPTH = 32
+const MAX_DEPTH = 64
 
 export const JSON_FORMAT: DataFormat = {
   maxDepth: MAX_DEPTH + 1,

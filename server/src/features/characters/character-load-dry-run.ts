@@ -1,5 +1,5 @@
 /** Tries a stored character against a build, as a join would load it. Runs only its migrations and `boards`. */
-import { equalPlain, isRecord } from '@tickmesh/shared/internal'
+import { equalPlain, getOwn, isRecord } from '@tickmesh/shared/internal'
 import { functionsOf } from '../../room/api/check-rules.ts'
 import type { Content } from '../../store/store-api.ts'
 import { CharacterRefusal, unpackCharacter } from './character-data.ts'
@@ -60,10 +60,11 @@ function orphans(data: object, ...builds: [previous: SavingGame, next: SavingGam
 function undeclared(data: unknown, old: unknown, next: unknown, prefix = ''): string[] {
   if (!isRecord(data) || !isRecord(old) || !isRecord(next)) return []
   // A nested object may be a dictionary with fewer starting entries. Only a new key there suggests a rename.
-  const isLoss = prefix === '' || Object.keys(next).some((key) => !(key in old || key in data))
+  const isLoss =
+    prefix === '' || Object.keys(next).some((key) => !(Object.hasOwn(old, key) || Object.hasOwn(data, key)))
   return Object.keys(old).flatMap((key) =>
-    isLoss && key in data && !(key in next)
+    isLoss && Object.hasOwn(data, key) && !Object.hasOwn(next, key)
       ? prefix + key
-      : undeclared(data[key], old[key], next[key], `${prefix}${key}.`),
+      : undeclared(getOwn(data, key), old[key], getOwn(next, key), `${prefix}${key}.`),
   )
 }

@@ -2,7 +2,7 @@
  * Applies the deliveries of a room's players, each as one call. An edit is a delivery whose handler is built in: it
  * changes the character, and calls `onCharacterEdit`. A call that throws leaves its delivery pending, and runs again later.
  */
-import { copyPlain, parseJson } from '@tickmesh/shared/internal'
+import { parseJson } from '@tickmesh/shared/internal'
 import { deliveryNamesOf } from '../../room/api/check-rules.ts'
 import { packDelivery } from '../../room/effects/packed-answer.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
@@ -122,7 +122,7 @@ export class RoomDeliveries implements RoomFeature {
         this.#replace(slot, packChange(characters.definition, allFields(), before, changed).value)
         const told = { id: edit.id, differences: differences(before.value, slot.value) }
         applied = appliedEdit(id, told.differences)
-        return hooks.rules.onCharacterEdit?.(hooks.room, player.forRules, Object(copyPlain(told)))
+        return hooks.rules.onCharacterEdit?.(hooks.room, player.forRules, JSON.parse(JSON.stringify(told)))
       })
       if (result instanceof Promise)
         throw mustNotWaitError('rules.onCharacterEdit', 'Call your backend with room.effect.')

@@ -3,7 +3,7 @@
  * the entry with the newest epoch counts. The list also remembers which rooms changed recently. Player counts are for
  * display only: a room's owner decides whether a seat is free.
  */
-import { is, isRecord, listOf, oneOf, optional, readerOf, record, shape } from '@tickmesh/shared/internal'
+import { is, isRecord, listOf, oneOf, optional, readerOf, record, setOwn, shape } from '@tickmesh/shared/internal'
 import { compareEpochs, type Member } from '../../core/membership.ts'
 import { COUNT, SHARD_ID, text } from '../../core/message-field-validators.ts'
 import type { ShardId } from '../../core/shard-id.ts'
@@ -159,6 +159,7 @@ function publishedRoom(value: Plain): PublishedRoom | undefined {
   const [generation = 0, view = 0, k = 0] = room.epoch
   const attributes: Record<string, string | number | boolean> = {}
   for (const [name, item] of Object.entries(room.attributes))
-    if (typeof item === 'string' || typeof item === 'number' || typeof item === 'boolean') attributes[name] = item
+    if (typeof item === 'string' || typeof item === 'number' || typeof item === 'boolean')
+      setOwn(attributes, name, item)
   return { ...rest, epoch: { generation, view, k }, attributes, ...(holders && { holders }) }
 }

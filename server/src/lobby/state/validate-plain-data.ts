@@ -1,13 +1,11 @@
+import { packedKeyBytes } from '@tickmesh/shared/internal'
+
 /** Plain data that lobbies can send and compare. */
 export type Plain = string | number | boolean | null | readonly Plain[] | { readonly [key: string]: Plain }
 
 const MAX_DEPTH = 6
-const FORBIDDEN_KEYS = new Set(['__proto__', 'constructor', 'prototype'])
 
-/**
- * Checks data from outside. Functions, dates, class instances, NaN, infinite numbers, and dangerous keys such as
- * `__proto__` are not allowed.
- */
+/** Checks data from outside. Functions, dates, class instances, NaN and infinite numbers are not allowed. */
 export function isPlain(value: unknown, depth = 0): value is Plain {
   if (value === null || typeof value === 'boolean' || typeof value === 'string') return true
   if (typeof value === 'number') return Number.isFinite(value)
@@ -15,7 +13,7 @@ export function isPlain(value: unknown, depth = 0): value is Plain {
   if (Array.isArray(value)) return value.every((item) => isPlain(item, depth + 1))
   const prototype: unknown = Object.getPrototypeOf(value)
   if (prototype !== Object.prototype && prototype !== null) return false
-  return Object.entries(value).every(([key, item]) => !FORBIDDEN_KEYS.has(key) && isPlain(item, depth + 1))
+  return Object.values(value).every((item) => isPlain(item, depth + 1))
 }
 
 /** JSON with sorted keys. Equal data gives the same text on all machines. */
@@ -48,7 +46,8 @@ export function packedSize(value: Plain): number {
   if (isList(value)) {
     for (const item of value) size += packedSize(item)
   } else {
-    for (const [key, item] of Object.entries(value)) size += 5 + textSize(key) + packedSize(item)
+    for (const [key, item] of Object.entries(value))
+      size += Math.max(5 + textSize(key), packedKeyBytes(key)) + packedSize(item)
   }
   return size
 }

@@ -8,6 +8,7 @@ import {
   copyPlain,
   isObject,
   isOtherKind,
+  setOwn,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
 import type { AttributeVersion } from './attribute-limits.ts'
@@ -54,7 +55,7 @@ export function migratedState(stored: Values, from: StateSchema, definition: Sta
     const was = Object.hasOwn(from.kinds, name) ? from.kinds[name] : undefined
     const has = Object.hasOwn(next, name) && next[name] !== undefined
     // A property that both definitions have is missing only if the rules or a migration have deleted it.
-    if (!has && was === undefined) next[name] = value
+    if (!has && was === undefined) setOwn(next, name, value)
     const [now, wanted] = [attributeKindOf(next[name]), attributeKindOf(value)]
     if (has && was !== wanted && isOtherKind(now, wanted))
       throw new UpgradeRefusal(

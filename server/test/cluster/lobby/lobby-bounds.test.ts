@@ -95,7 +95,6 @@ describe('the limits of a lobby', () => {
       delta({ target: 4 }),
       delta({ upTo: 2 }),
       delta({ entries: [entry, entry] }),
-      delta({ entries: [{ ...entry, value: JSON.parse('{"__proto__":1}') }] }),
       delta({ entries: [{ ...entry, value: Number.NaN }] }),
       delta({ entries: [{ ...entry, value: [[[[[[[1]]]]]]] }] }),
       delta({ life: 'FFFF' }),
@@ -138,6 +137,11 @@ describe('the list of rooms', () => {
     expect(lobby.changedSince(version)).toEqual(['room-3', 'room-4'])
     expect(lobby.changedSince(lobby.version)).toEqual([])
     expect(lobby.changedSince(lobby.version + 1)).toBeUndefined()
+    const odd = { ['__proto__']: 'x', constructor: 'y' }
+    lobby.put(roomOf('room-odd', 1, odd))
+    expect(listRooms({ attributes: odd }).map(({ attributes }) => JSON.stringify(attributes))).toEqual([
+      JSON.stringify(odd),
+    ])
   })
 
   it('takes little traffic for 1,000 changes a second among 10,000 rooms', { tags: ['long'] }, () => {

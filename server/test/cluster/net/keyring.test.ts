@@ -113,7 +113,7 @@ test('malformed envelopes are refused', () => {
     expect(bytes && unpackEnvelope(bytes, 'c')).toBeUndefined()
   }
   const proto = packEnvelope({ ...envelope, body: JSON.parse('{"__proto__":1}') })
-  expect(proto === undefined || unpackEnvelope(proto, 'c') === undefined).toBe(true)
+  expect(JSON.stringify(proto && unpackEnvelope(proto, 'c')?.body)).toBe('{"__proto__":1}')
   expect(packEnvelope({ ...envelope, body: 'x'.repeat(5_000_000) })).toBeUndefined()
   for (let end = 0; packed !== undefined && end < packed.length; end++)
     expect(unpackEnvelope(packed.subarray(0, end), 'c')).toBeUndefined()

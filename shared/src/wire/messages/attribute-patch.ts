@@ -26,8 +26,8 @@ export type Splice = readonly [start: number, removed: number, added: number]
  * indexes after all splices.
  */
 export interface AttributePatch {
-  /** Only for an object. */
-  readonly unset?: readonly string[]
+  /** Only for an object. Names with half of an emoji are the keys of an object, because only keys are sent unchanged. */
+  readonly unset?: readonly string[] | Readonly<Record<string, null>>
   /** Only for an array. */
   readonly splice?: readonly Splice[]
   readonly set?: Readonly<Record<string, Plain>>
@@ -43,6 +43,10 @@ const MAX_LIST_LENGTH = 60_000
 
 type Container = Record<string, unknown>
 
+export function unsetKeys({ unset = [] }: AttributePatch): readonly string[] {
+  return isObject(unset) ? Object.keys(unset) : unset
+}
+
 /** True if `value` is a valid patch within the size limits. Never throws. */
 export function isAttributePatch(value: unknown): value is AttributePatch {
   return isPatchLevel(value, MAX_PLAIN_DEPTH - 1, { values: MAX_PATCH_VALUES })
@@ -51,7 +55,8 @@ export function isAttributePatch(value: unknown): value is AttributePatch {
 /** `depth` is how deep the values inside may be nested. */
 function isPatchLevel(value: unknown, depth: number, budget: Budget): boolean {
   if (!isObject(value)) return false
-  const { unset = [], splice = [], set = {}, in: inside = {} } = value
+  const { splice = [], set = {}, in: inside = {} } = value
+  const unset: unknown = unsetKeys(value)
   if (!Array.isArray(unset) || !isObject(set) || !isObject(inside)) return false
   if (!Array.isArray(splice)) return false
   budget.values -= unset.length + splice.length + keysOf(set).length + keysOf(inside).length
@@ -73,10 +78,9 @@ function isSplice(value: unknown): boolean {
  * Returns a shallow copy of an object or array after the patch's `unset` or `splice`. Undefined if it is neither, or if
  * the patch names a place that it lacks.
  */
-export function reshaped(
-  value: unknown,
-  { unset = [], splice = [], set, in: inside }: AttributePatch,
-): Container | undefined {
+export function reshaped(value: unknown, patch: AttributePatch): Container | undefined {
+  const { splice = [], set, in: inside } = patch
+  const unset = unsetKeys(patch)
   if (!Array.isArray(value)) {
     if (!isObject(value) || splice.length > 0) return undefined
     const object = { ...value }
@@ -100,7 +104,7 @@ export function applyPatch(target: Container, patch: unknown): boolean {
   if (!isAttributePatch(patch)) return false
   const after = afterPatch(target, patch)
   if (after === undefined) return false
-  for (const key of patch.unset ?? []) delete target[key]
+  for (const key of unsetKeys(patch)) delete target[key]
   for (const key of keysOf(after)) setOwn(target, key, after[key])
   return true
 }

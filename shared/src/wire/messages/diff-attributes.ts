@@ -6,6 +6,7 @@ import type { Plain } from '../../game/inferred-types.ts'
 import { hasOwn } from '../../platform/has-own.ts'
 import type { AttributePatch, Splice } from './attribute-patch.ts'
 import { copyPlain, equalPlain, isObject, keysOf, setOwn } from './plain-data.ts'
+import { isWellFormed } from './well-formed-unicode.ts'
 
 type Values = Readonly<Record<string, unknown>>
 type List = readonly unknown[]
@@ -58,7 +59,9 @@ class PatchBuilder {
   get patch(): AttributePatch | undefined {
     const { unset, splice, set, inside } = this
     const patch = {
-      ...(unset.length > 0 && { unset }),
+      ...(unset.length > 0 && {
+        unset: unset.every(isWellFormed) ? unset : Object.fromEntries(unset.map((key) => [key, null])),
+      }),
       ...(splice.length > 0 && { splice }),
       ...(Object.keys(set).length > 0 && { set }),
       ...(Object.keys(inside).length > 0 && { in: inside }),

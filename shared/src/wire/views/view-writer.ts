@@ -2,7 +2,7 @@
 import { BitWriter } from '../../bytes/bit-writer.ts'
 import { ByteWriter } from '../../bytes/byte-writer.ts'
 import { hasOwn } from '../../platform/has-own.ts'
-import { type AttributePatch, reshaped } from '../messages/attribute-patch.ts'
+import { type AttributePatch, reshaped, unsetKeys } from '../messages/attribute-patch.ts'
 import { VIEW } from '../messages/message-kind.ts'
 import { isObject, type PlainObject } from '../messages/plain-data.ts'
 import {
@@ -99,7 +99,8 @@ class ViewWriter {
     this.#flag(false)
   }
 
-  #objectPatch(before: Values, { unset = [], set = {}, in: inside = {} }: AttributePatch, next: NextOperation): void {
+  #objectPatch(before: Values, patch: AttributePatch, next: NextOperation): void {
+    const { set = {}, in: inside = {} } = patch
     const keys = sortedKeys(before)
     const begin = (operation: number, key: string): void => {
       next(operation)
@@ -107,7 +108,7 @@ class ViewWriter {
       this.#bits.write(hasOwn(before, key) ? placeOf(key, keys) : keys.length, width)
       if (!hasOwn(before, key)) this.#string(key)
     }
-    for (const key of unset.toSorted()) begin(REMOVE, key)
+    for (const key of unsetKeys(patch).toSorted()) begin(REMOVE, key)
     for (const key of sortedKeys(set)) {
       begin(SET, key)
       this.#value(set[key], before[hasOwn(before, key) ? key : (keys[0] ?? '')])
