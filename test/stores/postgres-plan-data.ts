@@ -38,6 +38,7 @@ const INSERTS = [
      ${NOW} + CASE WHEN n % 3 = 0 THEN 600000 ELSE -n END ${EACH}`,
   `tickmesh_deliveries (id, owner, handler, data, digest, state, outcome, serial, added_ms)
    SELECT 'd' || n, 'k' || n, 'coins', '1', '', CASE WHEN n = 5000 THEN 'refused' ELSE ${active(`'pending'`, `'applied'`)} END, '{}', 1, ${NOW} ${EACH}`,
+  `tickmesh_wakes SELECT 'k' || n, 'game', '', 0, ${NOW} + ${active('-n', '3600000 + n')}, 0 ${EACH}`,
   `tickmesh_receipts SELECT 'h' || n, '', ${NOW} + 86400000 ${EACH}`,
 ]
 
@@ -50,6 +51,7 @@ export const QUEUES = [
   'tickmesh_results',
   'tickmesh_bans',
   'tickmesh_meta',
+  'tickmesh_wakes',
 ]
 
 const WORLD_ROW = `tickmesh_saved (key, run, hold) VALUES ('${WORLD}', 'r1', 1)`
@@ -116,7 +118,15 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
       run: 'r1',
       id: 's0',
       known: [''],
-      rows: [{ key: WORLD, hold: 1, frees: false, mayBeFree: false, content: rowOf({ chain: CHAIN, count: 2 }) }],
+      rows: [
+        {
+          key: WORLD,
+          hold: 1,
+          frees: false,
+          mayBeFree: false,
+          content: { ...rowOf({ chain: CHAIN, count: 2 }), wake: { ageMs: 0, inMs: 1 } },
+        },
+      ],
     },
     { run: 'r0', id: 's1', known: [''], rows: changedRows(1), effects: names('saved').map(effect) },
     { run: 'r550', id: 's2', known: [''], rows: [], reclaims: list((n) => ({ key: `k${n}`, hold: 1 }), 700) },
@@ -126,6 +136,8 @@ export const REQUESTS: { readonly [Name in Operation]: readonly Given<Name>[] } 
   worldStates: [{ after: 'room:' }],
   worldPiece: [{ key: WORLD, chain: CHAIN, at: 0 }],
   replaceWorld: [{ key: WORLD, serial: 0, ...rowOf({ chain: CHAIN, count: 2 }), content: { version: 2, data: '' } }],
+  claimWakes: [{ game: 'game', region: '', limit: 16 }],
+  moveWake: [{ key: 'k40', region: 'eu' }],
   hasWorld: [{ key: 'k40' }],
   deleteWorld: [{ key: 'k552', ...silence }],
   readHandover: [{ name: 'game' }],

@@ -33,6 +33,8 @@ const MAX_ROWS: Partial<Record<Operation | 'sweep', number>> = {
   retryEffects: 2 * ACTIVE,
   // This looks at each row that a room holds.
   swapShards: 2 * ACTIVE,
+  // This looks at each overdue world that is awake.
+  claimWakes: 2 * ACTIVE,
   // These read a table once.
   ban: 2 * ROWS,
   bans: 2 * ROWS,

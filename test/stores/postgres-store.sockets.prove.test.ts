@@ -19,6 +19,7 @@ import { savingServer } from './saving-server.ts'
 import { shardRecordSuite } from './shard-record-suite.ts'
 import { askerOf, race, storeSuite, written } from './store-suite.ts'
 import { undoSuite } from './undo-suite.ts'
+import { wakeSuite } from './wake-suite.ts'
 
 let postgres: PostgresProcess
 let stores: StoreRpcClient[] = []
@@ -58,6 +59,7 @@ describe.skipIf(findServer('postgres') === undefined)('a real PostgreSQL', () =>
   operatorSuite(anyStore)
   historySuite(anyStore)
   piecesSuite(anyStore)
+  wakeSuite(anyStore)
   shardRecordSuite(anyStore)
   guestSuite(async () => {
     const sql = (text: string) => postgres.sql(text, 'suite')

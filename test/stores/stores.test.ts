@@ -17,6 +17,7 @@ import { piecesSuite } from './pieces-suite.ts'
 import { shardRecordSuite } from './shard-record-suite.ts'
 import { askerOf, storeSuite, written } from './store-suite.ts'
 import { undoSuite } from './undo-suite.ts'
+import { wakeSuite } from './wake-suite.ts'
 
 const open = await loadSqlite()
 let [nowMs, ids] = [0, 0]
@@ -34,6 +35,7 @@ describe('the store in memory', () => {
   operatorSuite(() => store)
   historySuite(() => store, pass)
   piecesSuite(() => store)
+  wakeSuite(() => store)
 })
 
 describe('SQLite', () => {
@@ -50,6 +52,7 @@ describe('SQLite', () => {
   operatorSuite(() => store)
   historySuite(() => store, pass)
   piecesSuite(() => store)
+  wakeSuite(() => store)
   shardRecordSuite(() => store)
   outboxSuite(() => store)
   deliverySuite(() => store)

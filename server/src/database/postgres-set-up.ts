@@ -31,12 +31,17 @@ const REQUIRE_OWNER = `IF NOT pg_has_role((SELECT relowner FROM pg_class WHERE o
 const grantsOn = (table: string) => `SELECT grantee, privilege_type FROM pg_class,
   aclexplode(COALESCE(relacl, acldefault('r', relowner))) WHERE oid = '${table}'::regclass`
 /**
- * Gives the tables of format 2 to the users of the older tables, including their owner, so an upgrade needs no GRANT. A role that
+ * Gives a migration's new tables to the users of the older ones, including their owner, so an upgrade needs no GRANT. A role that
  * may only read the saves gets nothing. The role 0 is PUBLIC.
  */
-const COPY_GRANTS = `EXECUTE COALESCE((SELECT string_agg(format('GRANT %s ON ${OUTBOX}, tickmesh_deliveries, tickmesh_receipts TO %s', privilege_type,
+const copyGrants = (
+  tables: string,
+) => `EXECUTE COALESCE((SELECT string_agg(format('GRANT %s ON ${tables} TO %s', privilege_type,
     CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END), '; ')
   FROM (${grantsOn('tickmesh_saved')} INTERSECT ${grantsOn('tickmesh_runs')}) AS grants), '')`
+
+/** The tables that each migration adds. */
+const ADDED_TABLES = ['', `${OUTBOX}, tickmesh_deliveries, tickmesh_receipts`, 'tickmesh_wakes']
 
 const IS_COMPLETE = `((${READ_FORMAT}) >= ${MIGRATIONS.length} AND (${READ_ADDITIONS}) >= ${ADDITIONS.length})`
 
@@ -64,7 +69,11 @@ const DROP_RETIRED = `BEGIN DROP FUNCTION IF EXISTS tickmesh_edit_kept, tickmesh
 function migration(sql: string, at: number): string {
   const isDue = `(${READ_FORMAT}) = ${at}`
   if (at === 0) return `IF ${isDue} THEN ${sql}; END IF;`
-  return withLocks(isDue, ['tickmesh_meta'], `${REQUIRE_OWNER}; ${sql}; ${DROP_RETIRED}; ${COPY_GRANTS}`)
+  return withLocks(
+    isDue,
+    ['tickmesh_meta'],
+    `${REQUIRE_OWNER}; ${sql}; ${DROP_RETIRED}; ${copyGrants(ADDED_TABLES[at] ?? '')}`,
+  )
 }
 
 function addition(sql: string, at: number): string {

@@ -24,6 +24,7 @@ import { ADD_BLAME, liftBlame, READ_BLAME } from './row-blame-sql.ts'
 import { dropStatesOf } from './save-history-sql.ts'
 import { IS_AWAITED } from './shard-record-sql.ts'
 import { type Statements, type Transactions, tableOf, typed } from './transaction.ts'
+import { READ_SLEPT, WAKE_OF_SAVE } from './wake-sql.ts'
 import { PIECES_OF_SAVE } from './world-piece-sql.ts'
 
 const HOLDS = tableOf(':holds', { key: 'text', hold: 'bigint' })
@@ -201,6 +202,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
         as: 'cut',
         sql: `SELECT key FROM tickmesh_saved WHERE :cuts = 1 AND key = :key AND octet_length(data) > ${PIECE_LETTERS}`,
       },
+      { as: 'slept', sql: `${READ_SLEPT} AND :cuts = 1` },
       `INSERT INTO tickmesh_meta SELECT ${HOME}, :region WHERE :region IS NOT NULL
        ON CONFLICT (name) DO UPDATE SET value = excluded.value`,
       {
@@ -213,7 +215,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       liftBlame(':edits = 1'),
       { as: 'blames', sql: READ_BLAME },
     ],
-    result({ homes, rows, cut = [], scores = [], effects = [], deliveries = [], blames }) {
+    result({ homes, rows, cut = [], slept, scores = [], effects = [], deliveries = [], blames }) {
       const [blame] = typed<RowBlame>(blames)
       const [home] = typed<{ value: string }>(homes)
       if (home !== undefined) return { kind: 'elsewhere', region: home.value }
@@ -222,6 +224,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       return {
         kind: 'taken',
         ...row,
+        ...typed<{ sleptMs: number }>(slept)[0],
         ...(cut.length > 0 && { isCut: true as const }),
         ...(scores.length > 0 && { scores: typed<Score>(scores) }),
         ...(effects.length > 0 && { effects: effectsOf<OwnedEffect>(effects) }),
@@ -246,6 +249,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       ...DELIVERIES_OF_SAVE.parameters,
       ...EFFECTS_OF_SAVE.parameters,
       ...PIECES_OF_SAVE.parameters,
+      ...WAKE_OF_SAVE.parameters,
     },
     isDurable: true,
     derive: ({ rows, reclaims, effects = [], seated }) => ({
@@ -253,6 +257,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       ...outboxChanges(rows, effects),
       ...DELIVERIES_OF_SAVE.derive(rows),
       ...PIECES_OF_SAVE.derive(rows),
+      ...WAKE_OF_SAVE.derive(rows),
       reclaims: reclaims ?? [],
       mayReclaim: reclaims === undefined ? 0 : 1,
       holds: rows.filter(({ mayBeFree }) => !mayBeFree).map(holdOf),
@@ -308,6 +313,7 @@ export const RUN_SQL: Transactions<keyof SaveSessionOperations> = {
       `UPDATE tickmesh_saved AS saved SET version = given.version, data = given.data, player_name = COALESCE(given.name, player_name)
        FROM ${CONTENTS} AS given WHERE ${IS_OWN_LOCK}`,
       PIECES_OF_SAVE.cleanUp,
+      ...WAKE_OF_SAVE.steps,
       `INSERT INTO tickmesh_scores AS scores (board, account, name, score, base, reached_ms, source)
        SELECT given.board, saved.account, given.name, given.score - ${BASE}, ${BASE}, :now + given.late, saved.key
        FROM ${SCORES} AS given CROSS JOIN tickmesh_saved AS saved

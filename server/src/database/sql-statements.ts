@@ -11,11 +11,13 @@ import { EARLIER_SQL } from './save-history-sql.ts'
 import { RUN_SQL } from './save-session-sql.ts'
 import { SHARD_RECORD_SQL } from './shard-record-sql.ts'
 import type { Statements, Transactions } from './transaction.ts'
+import { WAKE_SQL } from './wake-sql.ts'
 import { WORLD_SQL } from './world-sql.ts'
 
 export const TRANSACTIONS: Transactions<Operation> = {
   ...RUN_SQL,
   ...WORLD_SQL,
+  ...WAKE_SQL,
   ...HANDOVER_SQL,
   ...SHARD_RECORD_SQL,
   ...ACCOUNT_SQL,

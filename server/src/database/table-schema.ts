@@ -1,5 +1,6 @@
 /** The tables, in SQL that both databases run. Times are ms since 1970, by the database's clock. */
 import { MOVE_DELIVERIES } from './delivery-migration.ts'
+import { CREATE_WAKES } from './wake-sql.ts'
 
 /** Every format has this table. Its row `format` says how many migrations have run. */
 export const CREATE_META = `CREATE TABLE IF NOT EXISTS tickmesh_meta (name text PRIMARY KEY, value text NOT NULL);
@@ -47,6 +48,7 @@ export const MIGRATIONS: readonly string[] = [
 
   INSERT INTO tickmesh_meta VALUES ('ban_revision', '0'), ('deleted_hold', '0')`,
   MOVE_DELIVERIES,
+  CREATE_WAKES,
 ].map((sql, at) => `${sql}; UPDATE tickmesh_meta SET value = '${at + 1}' WHERE name = 'format'`)
 
 export const READ_ADDITIONS = `SELECT COALESCE(MAX(CAST(value AS integer)), 0) AS additions FROM tickmesh_meta WHERE name = 'additions'`

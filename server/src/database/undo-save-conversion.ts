@@ -1,4 +1,6 @@
 /** Puts characters and worlds back to the state before a conversion. */
+import { runToCompletion } from '@tickmesh/shared/internal'
+import { wakeOfText } from '../features/worlds/stored-world.ts'
 import type { Requests } from '../store/database.ts'
 import { isPlayerKey, playerKey, splitKey, WORLD_PREFIX } from '../store/row-key.ts'
 import type { EarlierState } from '../store/store-api.ts'
@@ -80,7 +82,11 @@ export async function undoRows(
     if (now.data === null) refilled.add(key)
     const scores = Object.fromEntries(earlier.scores.map(({ board, score }) => [board, score]))
     const boards = { name: earlier.scores[0]?.name ?? '', scores }
-    return { version: earlier.version, data: earlier.data, conversion, boards }
+    const content = { version: earlier.version, data: earlier.data, conversion, boards }
+    if (isPlayerKey(key)) return content
+    // The world's time goes on from that state. A world in pieces finds its next timer when it wakes.
+    const wake = runToCompletion(wakeOfText(earlier.data))
+    return { ...content, wake: wake === undefined ? { ageMs: 0, inMs: 0 } : wake }
   }
   const locked = await rewriteRows(database, timer, keys, { contentOf })
   // The replaced state marks an undo as done, but an empty row leaves none. A second write does.

@@ -87,6 +87,7 @@ export const WORLD_SQL: Transactions<keyof WorldOperations> = {
       // The row stays, so that its hold never repeats.
       'UPDATE tickmesh_saved SET version = 0, data = NULL WHERE key = :key AND run IS NULL',
       `DELETE FROM tickmesh_earlier WHERE key IN (SELECT key ${OWN_ROW} AND run IS NULL)`,
+      `DELETE FROM tickmesh_wakes WHERE key IN (SELECT key ${OWN_ROW} AND run IS NULL)`,
       liftBlame('run IS NULL'),
       // With an OR, PostgreSQL may read the whole table.
       ...[`name = ${HOME}`, IS_OWN_PIECE].map(

@@ -332,6 +332,7 @@ export class ClusterServer {
           if (before === undefined) this.#finder.joined()
           // A shard that has died or left may have had effects in the outbox.
           host.runner.recovery?.effectKeys.lookAgain()
+          host.sleeping.lookAgain()
           this.pages.membersChanged(members)
           ingress.membersChanged(members, this.operator.address)
         },

@@ -6,7 +6,7 @@ import { retainedStates } from './history-retention.ts'
 import { MemoryDeliveries } from './memory-deliveries.ts'
 import { MemoryOutbox } from './memory-outbox.ts'
 import { LIFTED, MAX_BLAME_LENGTH } from './row-blame.ts'
-import { causeOf, isWorldKey } from './row-key.ts'
+import { causeOf, isWorldKey, splitKey } from './row-key.ts'
 import {
   type Answer,
   type Ban,
@@ -30,6 +30,7 @@ import {
   WORLDS_PER_READ,
   type Written,
 } from './store-api.ts'
+import { MAX_WAKE_DOUBLINGS, WAKE_RETRY_MS, type WorldWake } from './wake-api.ts'
 import { PIECE_LETTERS, piecesOf } from './world-pieces.ts'
 
 interface Row {
@@ -46,6 +47,7 @@ interface Row {
   name?: string | undefined
   room?: string | undefined
   home?: string | undefined
+  alarm?: { region: string; readonly tickMs: number; dueMs: number; attempts: number } | undefined
   /** The pieces of a world, by their chain. */
   chains?: Map<string, string[]> | undefined
   blame?: string
@@ -82,7 +84,7 @@ export class MemoryStore implements Store {
   readonly #erasedMs = new Map<string, number>()
   readonly #outbox = new MemoryOutbox(
     () => this.#nowMs(),
-    (key) => this.#nowMs() - (this.#runs.get(this.#rows.get(key)?.run ?? '')?.seenMs ?? -Infinity) < SILENT_MS,
+    (key) => this.#isInUse(key),
   )
   readonly #deliveries = new MemoryDeliveries({
     nowMs: () => this.#nowMs(),
@@ -129,7 +131,7 @@ export class MemoryStore implements Store {
       this.#runs.set(run, { save: '', seenMs: this.#nowMs() })
       return run
     },
-    take: ({ run, key, account, name, room, isEdit, isQuiet, region, movesHome, ...silence }) => {
+    take: ({ run, key, account, name, room, isEdit, isQuiet, region, movesHome, mayCut, ...silence }) => {
       const own = this.#runs.get(run)
       if (own === undefined) return { kind: 'lost' }
       own.seenMs = this.#nowMs()
@@ -157,6 +159,7 @@ export class MemoryStore implements Store {
         hold: row.hold,
         version: row.version,
         data: row.data,
+        ...(mayCut && row.alarm && { sleptMs: Math.max(0, this.#nowMs() - row.alarm.tickMs) }),
         ...(scores.length > 0 && { scores }),
         ...(effects.length > 0 && { effects }),
         ...(this.#deliveries.pendingOf([key]).length > 0 && { hasDeliveries: true as const }),
@@ -252,9 +255,35 @@ export class MemoryStore implements Store {
       const row = this.#rows.get(key)
       if (row !== undefined && !this.#claim(row, silence)) return 'busy'
       if (row !== undefined)
-        Object.assign(row, { version: 0, data: null, earlier: [], home: undefined, chains: undefined })
+        Object.assign(row, {
+          version: 0,
+          data: null,
+          earlier: [],
+          home: undefined,
+          chains: undefined,
+          alarm: undefined,
+        })
       if (row !== undefined) this.#liftBlame(row)
       return 'deleted'
+    },
+    claimWakes: ({ game, region, limit }) => {
+      const nowMs = this.#nowMs()
+      const queue = [...this.#rows]
+        .flatMap(([key, { alarm: wake }]) =>
+          wake?.region === region && splitKey(key).name === game ? { key, wake } : [],
+        )
+        .sort((a, b) => a.wake.dueMs - b.wake.dueMs)
+      const due = queue.filter(({ key, wake }) => wake.dueMs <= nowMs && !this.#isInUse(key)).slice(0, limit)
+      for (const { wake } of due)
+        wake.dueMs = nowMs + WAKE_RETRY_MS * 2 ** Math.min(MAX_WAKE_DOUBLINGS, wake.attempts++)
+      const nextMs = queue.reduce((ms, { wake }) => Math.min(ms, wake.dueMs), Number.POSITIVE_INFINITY)
+      const worlds = due.map(({ key, wake }) => ({ key, attempts: wake.attempts }))
+      return { worlds, nextInMs: queue.length > 0 ? nextMs - nowMs : null }
+    },
+    moveWake: ({ key, region }) => {
+      const wake = this.#rows.get(key)?.alarm
+      if (wake !== undefined) wake.region = region
+      return null
     },
     addPiece: ({ key, hold, chain, at, text }) => {
       const row = this.#rows.get(key)
@@ -397,6 +426,18 @@ export class MemoryStore implements Store {
     return undefined
   }
 
+  /** Whether a living save session holds the row. */
+  #isInUse(key: string): boolean {
+    return this.#nowMs() - (this.#runs.get(this.#rows.get(key)?.run ?? '')?.seenMs ?? -Infinity) < SILENT_MS
+  }
+
+  #wakeOf({ alarm: wake, home = '' }: Row, { ageMs, inMs, region = home }: WorldWake): Row['alarm'] {
+    const tickMs = this.#nowMs() - ageMs
+    // A world that is saved with overdue work has not got on, so its claim stays.
+    if (inMs <= 0 && wake !== undefined && wake.attempts > 0) return { ...wake, region, tickMs }
+    return { region, tickMs, dueMs: tickMs + inMs, attempts: 0 }
+  }
+
   #blame(row: Row, entry: string): void {
     row.blame = `${Math.floor(this.#nowMs())} ${entry};${row.blame ?? ''}`.slice(0, MAX_BLAME_LENGTH)
   }
@@ -451,6 +492,7 @@ export class MemoryStore implements Store {
       ])
     }
     Object.assign(row, { version: content.version, data: content.data })
+    if (content.wake !== undefined) row.alarm = content.wake === null ? undefined : this.#wakeOf(row, content.wake)
     for (const chain of row.chains?.keys() ?? [])
       if (![row, ...(row.earlier ?? [])].some((state) => piecesOf(state)?.chain === chain)) row.chains?.delete(chain)
     if (content.boards === undefined) return

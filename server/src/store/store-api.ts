@@ -9,6 +9,7 @@ import type { OperatorOperations } from './admin-api.ts'
 import type { DeliveryOperations, SettledDelivery, WaitingDeliveries } from './delivery-api.ts'
 import type { GuestOperations } from './guest-api.ts'
 import type { OutboxEffect, OutboxOperations, OwnedChanges, OwnedEffect } from './outbox-api.ts'
+import type { WakeOperations, WorldWake } from './wake-api.ts'
 
 /** See row-blame.ts. `text` has the entries, the newest first. Each is `<ms> <hold> <code> <weight>;`, by the database's clock. */
 export interface RowBlame {
@@ -50,6 +51,8 @@ export interface Content {
   readonly settled?: readonly SettledDelivery[] | undefined
   /** Only for a character: an id that gets a receipt, as if it were a delivery. */
   readonly receipt?: string | undefined
+  /** Only for a world. Null if it has no seats, so that its time stops. Undefined leaves its wake time as it is. */
+  readonly wake?: WorldWake | null | undefined
 }
 
 export interface Score {
@@ -134,6 +137,8 @@ export type Taken =
       readonly version: number
       readonly data: string | null
       readonly isCut?: true
+      /** Only with `mayCut`, for a world with a wake time: how long ago its saved tick has run. */
+      readonly sleptMs?: number
       readonly scores?: readonly Score[]
       /** The effects in the outbox whose owner this row is, oldest first, if there are any. */
       readonly effects?: readonly OwnedEffect[]
@@ -217,7 +222,7 @@ export interface WorldOperations {
   replaceWorld(given: WorldState & { readonly content: Content }): boolean
   /** Whether a world was saved in this row. */
   hasWorld(given: { readonly key: string }): boolean
-  /** Empties the row, and deletes its pieces, its earlier states and its home, unless a living save session holds it. */
+  /** Empties the row, and deletes its pieces, its earlier states, its home and its wake time, unless a living save session holds it. */
   deleteWorld(given: { readonly key: string } & Silence): 'deleted' | 'busy'
   /** Does nothing if the chain has this piece, or lacks the one before it, or if others have taken or deleted the row. */
   addPiece(given: Hold & { readonly chain: string; readonly at: number; readonly text: string }): null
@@ -418,6 +423,7 @@ export interface BoardOperations {
 
 export type Operations = SaveSessionOperations &
   WorldOperations &
+  WakeOperations &
   HandoverOperations &
   ShardRecordOperations &
   AccountOperations &

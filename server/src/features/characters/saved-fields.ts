@@ -12,7 +12,10 @@ export interface SavedField extends CompiledField {
 
 export interface SavingGame {
   readonly game: CompiledGame
-  readonly rules: Pick<UntypedRules, 'character' | 'savedFields' | 'lasting' | 'upgrade' | 'effects' | 'answers'>
+  readonly rules: Pick<
+    UntypedRules,
+    'character' | 'savedFields' | 'lasting' | 'homeRegion' | 'upgrade' | 'effects' | 'answers'
+  >
 }
 
 export const MAX_BYTES = 65_536

@@ -8,7 +8,6 @@ import type { SaveSession } from './save-session.ts'
 import type { SaveSessionHost } from './save-session-api.ts'
 
 export interface LoadHost extends SaveSessionHost {
-  readonly region?: string | undefined
   readonly blamed: BlamedRows
   silence(): Silence
   /** Returns the id of an empty save session that the caller may keep, if one is ready. */

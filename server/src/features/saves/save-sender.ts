@@ -11,7 +11,7 @@ import type { Answer, Content, Eviction, RowChange, Save, Store } from '../../st
 import { PIECE_LETTERS, piecesOf, rowOf } from '../../store/world-pieces.ts'
 import type { TimeSlicedJobs } from '../../tick/time-sliced-jobs.ts'
 import { SeatErasures } from '../worlds/seat-erasures.ts'
-import { lineOf, MAX_WHOLE_LETTERS, type PackedWorld, WHOLE } from '../worlds/stored-world.ts'
+import { lineOf, MAX_WHOLE_LETTERS, type PackedWorld, WHOLE, wakeOfText } from '../worlds/stored-world.ts'
 import { WorldChain } from '../worlds/world-chain.ts'
 import type { SaveSessionHost } from './save-session-api.ts'
 
@@ -24,6 +24,7 @@ interface Attempt {
   world: PackedWorld
   /** The accounts that have a seat or a kick in `world`. */
   accounts: readonly string[]
+  wake?: Content['wake']
   readonly isLast: boolean
   done(outcome: SaveOutcome): void
 }
@@ -59,7 +60,12 @@ export class SaveSender {
       return this.#host.database.ask('save', save, (answer) => done(outcomeOf(answer)))
     const attempt = { save, row, world, accounts: [], isLast, done }
     this.#attempt = attempt
-    this.#run(attempt, this.#erasures.cleaned(world), (cleaned) => this.#sendWorld(Object.assign(attempt, cleaned)))
+    this.#run(attempt, this.#prepared(world), (prepared) => this.#sendWorld(Object.assign(attempt, prepared)))
+  }
+
+  *#prepared(world: PackedWorld): IncrementalWork<Pick<Attempt, 'world' | 'accounts' | 'wake'>> {
+    const wake = world.tickAtMs === undefined ? yield* wakeOfText(world.data) : world.wake
+    return { ...(yield* this.#erasures.cleaned(world)), wake }
   }
 
   #sendWorld(attempt: Attempt): void {
@@ -128,7 +134,11 @@ export class SaveSender {
   #save(attempt: Attempt, database: Store, stored: Content, failed = () => this.#end(attempt, undefined)): void {
     // Encoding and pieces take time, in which the lease may have ended.
     if (!this.#host.mayAct()) return this.#end(attempt, undefined)
-    const { bytes: _bytes, people: _people, ...content } = { ...attempt.world, ...stored }
+    const { region = '' } = this.#host
+    const nowMs = this.#host.nowMs()
+    const { bytes: _bytes, people: _people, tickAtMs = nowMs, ...world } = { ...attempt.world, ...stored }
+    // A save may have been repeated for long.
+    const content = { ...world, wake: attempt.wake && { ...attempt.wake, ageMs: nowMs - tickAtMs, region } }
     const rows = attempt.save.rows.map((row) => (row === attempt.row ? { ...row, content } : row))
     const accounts = (piecesOf(stored) && this.#written?.accounts) ?? new Set(attempt.accounts)
     const seated = accounts.size > 0 && { seated: this.#erasures.seated(accounts) }

@@ -8,6 +8,7 @@ export interface SaveSessionHost {
   readonly database: Store
   /** The same, for a request whose failure is no outage. */
   readonly quietDatabase?: Store
+  readonly region?: string | undefined
   nowMs(): number
   after(ms: number, run: () => void): void
   drawId(): string

@@ -27,6 +27,7 @@ import type { Ranking } from '../ranked/ranking.ts'
 import { namedHome } from '../worlds/home-region.ts'
 import { SeatErasures } from '../worlds/seat-erasures.ts'
 import { WorldTakeoverRequests } from '../worlds/world-takeover-requests.ts'
+import { type WakingRooms, WorldWaker } from '../worlds/world-waker.ts'
 import { AbsentShards } from './absent-shards.ts'
 import { BlamedRows } from './blamed-rows.ts'
 import { PrewarmedSaveSession } from './prewarmed-save-session.ts'
@@ -191,6 +192,15 @@ export class Saves {
   openOutbox(dispatcher: EffectDispatcher): void {
     dispatcher.outbox = this.outbox
     this.outbox.start(outboxServerOf(this, dispatcher))
+  }
+
+  /** @internal Begins to wake the worlds of the games that `check` has got, when their timers are due. */
+  wakeWorlds(rooms: WakingRooms): WorldWaker | undefined {
+    const { store, timer, log } = this.#options
+    const games = this.games.filter(({ rules }) => rules.lasting)
+    const database = new Database(store, timer, () => {})
+    const parts = { ...this.#host, database, counts: this.database.counts, log }
+    return games.length === 0 ? undefined : new WorldWaker(parts, games, rooms)
   }
 
   /** Returns undefined if the room's game saves nothing. */

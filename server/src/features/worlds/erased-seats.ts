@@ -60,5 +60,5 @@ export function withRows<Row>(notes: readonly StateNote[], table: Table<Row>, ro
 /** The rules may have the player's id in their state. Its time is over, so it leaves when the room wakes. */
 function anonymous({ seat, who: { id }, team, leavesWith }: SavedSeat): SavedSeat {
   const who = { id, identity: { id: `erased-${seat}`, isGuest: true }, options: {} }
-  return { seat, who, attributes: {}, team, graceMs: 0, awaySinceMs: 0, isErased: true, leavesWith }
+  return { seat, who, attributes: {}, team, graceMs: 0, awayTick: 0, isErased: true, leavesWith }
 }

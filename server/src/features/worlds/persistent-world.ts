@@ -15,10 +15,12 @@ import { headOf, packHead, type StandbyHead } from '../../room/backup/keyframe-h
 import { packNotes } from '../../room/backup/state-change-codec.ts'
 import type { HeldOutput } from '../../room/connection/held-output.ts'
 import type { SideEffectQueue } from '../../room/effects/side-effect-queue.ts'
+import type { FeatureRegistry } from '../../room/extension/feature-registry.ts'
 import { LAST_TICK, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Commit } from '../../room/match/commit.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
+import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import { ASIDE } from '../../room/state/orphaned-data-state.ts'
 import type { ConversionReport } from '../../room/state/replicated-state-api.ts'
 import type { ReplicatedStateRegistry } from '../../room/state/replicated-state-registry.ts'
@@ -31,12 +33,15 @@ import { WORLD_SAVE_AFTER_MS } from '../saves/save-session.ts'
 import { type SaveSessionWorld, WORLD_ROW } from '../saves/save-session-api.ts'
 import { peopleIn } from './erased-seats.ts'
 import { bytesOfWorld, type PackedWorld, packForSave, withWayBack } from './stored-world.ts'
+import { wakeOf } from './world-time.ts'
 
 export interface WorldParts {
   readonly match: Match
   readonly rules: UntypedRules
   readonly states: ReplicatedStateRegistry
   readonly effects: SideEffectQueue
+  readonly timers: Pick<TickTimers, 'namedDueTick' | 'hasOneOff'>
+  readonly features: FeatureRegistry
   readonly players: readonly unknown[]
   readonly closePolicy: RoomClosePolicy
   readonly commit: Commit
@@ -149,12 +154,14 @@ export class PersistentWorld implements SaveSessionWorld {
   }
 
   #hasChanged(tick: number): boolean {
-    const { match, states } = this.#parts
+    const { match, states, timers, players, features } = this.#parts
     const { game, history, sim, attributes } = match
     if (attributes.now !== this.#attributes || states.worldRevision !== this.#revision) return true
     if (game.opaque !== undefined) return true
     // A running timer changes no memory, but it has less time left after each tick.
     if (ticksUntilTimerEnds(sim.world, tick - 1) > 0) return true
+    // With saved seats, the database counts the time since the save.
+    if (players.length > 0 && features.services.savedSeats?.size === 0 && timers.hasOneOff) return true
     const before = history.find(tick - 1)
     return before === undefined || !isSameWorld(game, before, sim.world.ints)
   }
@@ -208,19 +215,26 @@ export class PersistentWorld implements SaveSessionWorld {
     // The formats of a saved world have a secret seed, which no room uses.
     const head = { ...headOf(match, rules, options, 'for-upgrade'), secretSeed: 0 }
     const journal = this.#packer.capture(attributes.now, (ints) => removeInventory(sim, this.#savedFields, ints))
-    return this.#packed(sim.world.tick, head, journal)
+    return this.#packed(sim.world.tick, options.clock.nowMs(), head, journal)
   }
 
   /** The first step takes the timers and effects. So the last save leaves out the effects that are done when it begins. */
-  *#packed(tick: number, head: StandbyHead, packing: IncrementalWork<Uint8Array>): IncrementalWork<Content> {
-    const { match, rules, states, effects, options } = this.#parts
+  *#packed(
+    tick: number,
+    tickAtMs: number,
+    head: StandbyHead,
+    packing: IncrementalWork<Uint8Array>,
+  ): IncrementalWork<Content> {
+    const { match, rules, states, effects, timers, options } = this.#parts
     const leftOut = new Set<unknown>(this.#leftOut === 'all' ? effects.pending.map(({ id }) => id) : this.#leftOut)
     const notes = states.notes('world').filter(([kind, id]) => kind !== 'effect' || !leftOut.has(id))
     const packed = { about: packHead(head), session: packNotes(notes) }
+    const people = peopleIn(notes)
+    const wake = wakeOf({ seats: people.seats, tick, tickRate: match.game.tickRate }, timers.namedDueTick)
     const level = packedLevelOf(match.sim.world)?.bytes
     const keyframe = { tick, ...packed, journal: yield* packing, ...(level && { level }) }
     const world = yield* withWayBack({ game: match.game, rules }, keyframe)
-    const content: PackedWorld = { ...(yield* packForSave(world)), people: peopleIn(notes) }
+    const content: PackedWorld = { ...(yield* packForSave(world)), people, wake, tickAtMs }
     this.notBeforeMs = options.clock.nowMs() + Math.min(MAX_PAUSE_MS, bytesOfWorld(world) / BYTES_PER_MS)
     this.#warnIfOld(world.tick)
     return { ...content, ...(this.row.data !== '' && { conversion: this.row.data }) }

@@ -1,29 +1,34 @@
 /**
  * Lets seats outlast the sleep of a persistent room. A seat is saved with the world if the rules have set its grace period.
  * Its player does not leave when the room goes to sleep, and is away when the room wakes. A seat that has expired, or
- * does not fit the new version, leaves in the first tick.
+ * does not fit the new version, leaves in the first tick. Overdue timers run in that tick, too, in order with those leaves.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { RECONNECTABLE_CODES } from '../../room/connection/player-connection.ts'
 import type { Evict, RoomFeature } from '../../room/extension/room-feature.ts'
-import type { RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
+import { ABANDONED_MS, type RoomClosePolicy } from '../../room/lifecycle/room-close-policy.ts'
 import type { Match } from '../../room/match/match.ts'
 import { continuePresses, lendEntities } from '../../room/match/seat-presence.ts'
 import type { GracePeriods } from '../../room/players/grace-periods.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
 import type { PlayerTeams } from '../../room/players/player-team.ts'
 import { newSession, SESSIONS } from '../../room/players/session-state.ts'
+import type { TickTimers } from '../../room/rules/tick-timers.ts'
 import { type PlayersOptions, whoIs } from '../../room/seats/replicated-player-sessions.ts'
 import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
 import type { Seats } from '../../room/seats/seats.ts'
 import type { ResumeContext, StateNote, StateOwner } from '../../room/state/replicated-state-api.ts'
 import { ReplicatedTable } from '../../room/state/replicated-table.ts'
 import type { SeatCharacters } from '../characters/seat-characters.ts'
+import { endTickOf } from './world-time.ts'
 
 export interface SavedSeatsParts {
   readonly match: Match
   readonly seats: Seats
   readonly graces: GracePeriods
+  readonly timers: Pick<TickTimers, 'run' | 'namedDueTick'>
+  readonly effects: { readonly size: number }
+  readonly hooks: { readonly calls: { readonly running: number } }
   readonly closePolicy: Pick<RoomClosePolicy, 'reason'>
   readonly options: PlayersOptions
   readonly teams: PlayerTeams
@@ -45,11 +50,19 @@ export class SavedSeats implements RoomFeature, StateOwner {
   #waiting: ServerPlayer[] = []
   /** The rows with `leavesWith`. */
   readonly #evicted: SavedSeat[] = []
+  /** By player: the tick in which its seat has ended while the room slept. */
+  readonly #expired = new Map<string, number>()
+  /** `due` from the wake until its first tick, and `running` until the seats that have ended have left. */
+  #catchingUp: 'due' | 'running' | 'done' = 'done'
   /** True once the server has said that it stops. `room.close()` then only hurries the room's sleep. */
   isDraining = false
 
   constructor(parts: SavedSeatsParts) {
     this.#parts = parts
+  }
+
+  get size(): number {
+    return this.#rows.size
   }
 
   keeps(player: ServerPlayer): boolean {
@@ -63,6 +76,31 @@ export class SavedSeats implements RoomFeature, StateOwner {
       if (player.who.isBot !== true && !this.keeps(player)) return false
     }
     return true
+  }
+
+  get isTimerNear(): boolean {
+    const { timers, match } = this.#parts
+    const { namedDueTick } = timers
+    return namedDueTick !== undefined && (namedDueTick - match.tick) * 1000 <= ABANDONED_MS * match.game.tickRate
+  }
+
+  get isWaiting(): boolean {
+    return this.#parts.effects.size + this.#parts.hooks.calls.running > 0
+  }
+
+  catchUp(): void {
+    if (this.#catchingUp !== 'due') return
+    this.#catchingUp = 'running'
+    this.#runOverdueTimers()
+  }
+
+  /** Runs the timers up to the end of the next seat that has yet to leave. */
+  #runOverdueTimers(): void {
+    // The rules must not find a seat missing before its `onLeave`.
+    if (this.#catchingUp !== 'running' || this.#evicted.length > 0) return
+    const { timers, match } = this.#parts
+    if (this.#expired.size === 0) this.#catchingUp = 'done'
+    timers.run(match.tick, Math.min(match.tick, ...this.#expired.values()))
   }
 
   /** Call this when the rules close the room. All players then leave. */
@@ -103,7 +141,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const { teams, graces } = this.#parts
     if (row.attributes !== player.attributes.now) return false
     if (row.team !== savedTeam(teams.of(player)) || row.graceMs !== this.#graceOf(player)) return false
-    return row.roomGraceMs === graces.ofRoom.get(0)?.ms && (row.awaySinceMs !== undefined) === player.away
+    return row.roomGraceMs === graces.ofRoom.get(0)?.ms && (row.awayTick !== undefined) === player.away
   }
 
   #save(player: ServerPlayer): void {
@@ -111,7 +149,6 @@ export class SavedSeats implements RoomFeature, StateOwner {
     const { id, seat, away, awayTicks } = player
     const before = this.#rows.get(seat)
     const known = before?.who.id === id ? before : undefined
-    const awayMs = (awayTicks * 1000) / match.game.tickRate
     this.#rows.set({
       seat,
       who: known?.who ?? whoIs(player, options.log),
@@ -119,18 +156,24 @@ export class SavedSeats implements RoomFeature, StateOwner {
       team: savedTeam(teams.of(player)),
       graceMs: this.#graceOf(player),
       roomGraceMs: graces.ofRoom.get(0)?.ms,
-      awaySinceMs: away ? (known?.awaySinceMs ?? this.#wallMs - awayMs) : undefined,
+      awayTick: away ? (known?.awayTick ?? match.tick - awayTicks) : undefined,
       joinedMs: known === undefined ? player.who.joinedMs : known.joinedMs,
     })
   }
 
-  get #wallMs(): number {
-    const { wallMs, clock } = this.#parts.options
-    return wallMs?.() ?? clock.nowMs()
+  /** Earlier releases measured the absence by the machines' clocks. */
+  #withAwayTick({ awaySinceMs, ...row }: SavedSeat): SavedSeat {
+    if (awaySinceMs === undefined) return row
+    const { match, options } = this.#parts
+    const awayMs = Math.max(0, (options.wallMs?.() ?? options.clock.nowMs()) - awaySinceMs)
+    return { ...row, awayTick: match.tick - Math.ceil((awayMs * match.game.tickRate) / 1000) }
   }
 
   left({ id, seat }: ServerPlayer): void {
-    if (!this.#parts.match.isOver && this.#rows.get(seat)?.who.id === id) this.#rows.delete(seat)
+    if (this.#parts.match.isOver) return
+    if (this.#rows.get(seat)?.who.id === id) this.#rows.delete(seat)
+    this.#expired.delete(id)
+    this.#runOverdueTimers()
   }
 
   /** Call this when the room has ended, before its last save. */
@@ -139,7 +182,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
       const row = this.#rows.get(player.seat)
       if (row?.who.id !== player.id) continue
       const now = { attributes: player.attributes.now, graceMs: this.#graceOf(player) }
-      if (this.keeps(player)) this.#rows.set({ ...row, ...now, awaySinceMs: row.awaySinceMs ?? this.#wallMs })
+      if (this.keeps(player)) this.#rows.set({ ...row, ...now, awayTick: row.awayTick ?? this.#parts.match.tick })
       else this.#rows.delete(row.seat)
     }
   }
@@ -154,7 +197,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
 
   /** Seats the saved players who have no session: all of them, if the room has slept. */
   adopt(arrival: ResumeContext): void {
-    this.#rows.adopt(arrival)
+    for (const row of arrival.stateTables.rowsOf(SAVED_SEATS)) this.#rows.set(this.#withAwayTick(row))
     const sessions = arrival.stateTables.of(SESSIONS)
     const all = [...this.#rows.values()]
     const rows = all.filter(({ seat, leavesWith }) => leavesWith === undefined && !sessions.has(seat))
@@ -181,13 +224,17 @@ export class SavedSeats implements RoomFeature, StateOwner {
 
   woke(): void {
     if (this.#rows.size + this.#waiting.length === 0) return
+    this.#catchingUp = 'due'
     // A player whose time is over must not get its seat back.
     this.#parts.seats.reportConnections()
     for (const { connection } of this.#waiting.splice(0)) connection.client.admitAgain?.()
   }
 
   evict(evict: Evict): void {
-    while (this.#evicted.length > 0) this.#evict(this.#evicted.shift() as SavedSeat, evict)
+    if (this.#evicted.length === 0) return
+    for (const row of this.#evicted) this.#evict(row, evict)
+    this.#evicted.length = 0
+    this.#runOverdueTimers()
   }
 
   #evict(row: SavedSeat, evict: Evict): void {
@@ -199,14 +246,16 @@ export class SavedSeats implements RoomFeature, StateOwner {
   }
 
   #seat(row: SavedSeat, attributes: Readonly<Record<string, unknown>>): void {
-    const { seat, who, graceMs, awaySinceMs, joinedMs } = row
+    const { seat, who, graceMs, joinedMs } = row
     const { match, seats, graces, options } = this.#parts
     graces.set(who.id, graceMs)
     if (graces.ofRoom.size === 0) graces.set(undefined, row.roomGraceMs)
     // After a crash, it is not known when a connected player has gone. Its time begins now.
-    const awayMs = Math.max(0, this.#wallMs - (awaySinceMs ?? this.#wallMs))
-    const untilMs = options.clock.nowMs() + graces.of(who.id) - awayMs
-    const sinceTick = match.tick
+    const { tick, game } = match
+    const endTick = endTickOf({ ...row, graceMs: graces.of(who.id) }, tick, game.tickRate)
+    if (endTick <= tick) this.#expired.set(who.id, endTick)
+    const untilMs = options.clock.nowMs() + ((endTick - tick) * 1000) / game.tickRate
+    const sinceTick = Math.max(0, row.awayTick ?? tick)
     const session = { ...newSession(seat, who), played: true }
     const pass = options.makeToken(session, () => player)
     const player: ServerPlayer = seats.restore(seat, { ...who, joinedMs, pass }, session, {

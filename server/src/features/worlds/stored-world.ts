@@ -22,7 +22,10 @@ import {
   runToCompletion,
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
+import { unpackHead } from '../../room/backup/keyframe-header.ts'
+import { ReplicaStateTables } from '../../room/backup/replica-state-tables.ts'
 import { RoomReplica } from '../../room/backup/room-replica.ts'
+import { unpackNotes } from '../../room/backup/state-change-codec.ts'
 import {
   addWayBack,
   type MovingRoom,
@@ -37,8 +40,10 @@ import { TIMERS } from '../../room/rules/tick-timers.ts'
 import type { KickRow } from '../../room/seats/kicks-state.ts'
 import { SAVED_SEATS, type SavedSeat } from '../../room/seats/saved-seats-state.ts'
 import type { Content } from '../../store/store-api.ts'
+import type { WorldWake } from '../../store/wake-api.ts'
 import { IN_PIECES, PIECE_LETTERS } from '../../store/world-pieces.ts'
 import { applyPatch } from './byte-patch.ts'
+import { passedMs, wakeOf } from './world-time.ts'
 
 /** Node and browsers both have these functions. */
 declare function btoa(binary: string): string
@@ -49,6 +54,8 @@ export interface PackedWorld extends Content {
   readonly bytes?: Uint8Array
   /** Without this, the save reads them from `data`. */
   readonly people?: WorldPeople
+  /** When the world's tick has run, on this server's clock. Without it, the save reads `wake` from `data`, too. */
+  readonly tickAtMs?: number
 }
 
 /** The parts of a world that name accounts. */
@@ -70,6 +77,8 @@ const STEP_LETTERS = (STEP_BYTES / 3) * 4
 export const MAX_WHOLE_LETTERS = (4_194_304 + 1_024) / 0.75
 /** No world reaches this size: `opaque` may have 32 MiB, and the limits of the other parts add up to less than 96 MiB. */
 const MAX_BYTES = 134_217_728
+/** No timer waits this long, and no grace period but `'match'` at the usual tick rates. */
+const MAX_SLEPT_TICKS = LAST_TICK - 2 ** 26
 const LIMITS = { maxBytes: MAX_BYTES, maxDepth: 2, maxElements: 16, maxStringBytes: MAX_BYTES }
 const PART = is((value: unknown): value is Uint8Array => value instanceof Uint8Array)
 const readKeyframe = readerOf(
@@ -126,11 +135,16 @@ export function readWorld(next: NextVersion, content: Content): RoomReplica {
   return runToCompletion(readWorldInSteps(next, content))
 }
 
-export function* readWorldInSteps(next: NextVersion, { version, data }: Content): IncrementalWork<RoomReplica> {
+/** `sleptMs` have passed since the world's tick. */
+export function* readWorldInSteps(
+  next: NextVersion,
+  { version, data }: Content,
+  sleptMs = 0,
+): IncrementalWork<RoomReplica> {
   if (version > IN_PIECES) refuse(`it has format ${version}, but this Tickmesh knows only up to ${IN_PIECES}`)
   try {
     if (version < OLDEST_FORMAT) throw new Error(`there is no format ${version}`)
-    return yield* converted(next, yield* keyframeOf(data))
+    return yield* converted(next, yield* keyframeOf(data), sleptMs)
   } catch (error) {
     return error instanceof UpgradeRefusal
       ? refuse(`it does not fit this version of the game, because ${error.message}`)
@@ -153,6 +167,20 @@ export function* keyframeOf(data: string, onPatched?: (older: MovingRoom) => voi
   return keyframe
 }
 
+/** Returns the wake time of a world whose time goes on from now, or undefined if the text is not that of a world. */
+export function* wakeOfText(data: string): IncrementalWork<WorldWake | null | undefined> {
+  try {
+    const { tick, about, session } = yield* keyframeOf(data)
+    const tickRate = unpackHead(about)?.tickRate
+    const tables = new ReplicaStateTables()
+    if (tickRate === undefined || !tables.apply(unpackNotes(session) ?? [])) return undefined
+    const timerTick = Math.min(...tables.rowsOf(TIMERS).map(({ dueTick }) => dueTick))
+    return wakeOf({ seats: tables.rowsOf(SAVED_SEATS), tick, tickRate }, timerTick)
+  } catch {
+    return undefined
+  }
+}
+
 function decoded(bytes: Uint8Array): MovingRoom {
   const parts = decodeControl(bytes, LIMITS)
   const keyframe = parts.ok ? readKeyframe(parts.value) : undefined
@@ -173,7 +201,7 @@ function* bytesOfLine(line: string): IncrementalWork<Uint8Array> {
   return bytes.subarray(0, length)
 }
 
-function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<RoomReplica> {
+function* converted(next: NextVersion, keyframe: MovingRoom, sleptMs: number): IncrementalWork<RoomReplica> {
   const origin = originOf(next.game, keyframe)
   const { from } = origin
   const game = gameFromDescription(from)
@@ -195,7 +223,11 @@ function* converted(next: NextVersion, keyframe: MovingRoom): IncrementalWork<Ro
   sim.settle()
   yield 0
   const evicted: EvictedSeats = new Map()
-  const replica = yield* upgradeReplica(next, { ...origin, evicted, tick: countAnewIfDue(old) }, old)
+  const ms = passedMs({ seats: [...savedSeats.values()], tick: old.tick, tickRate: from.tickRate }, sleptMs)
+  const ticks = Math.min(MAX_SLEPT_TICKS, Math.round((ms * next.game.tickRate) / 1000))
+  const replica = yield* upgradeReplica(next, { ...origin, evicted, tick: countAnewIfDue(old, ticks) }, old)
+  // As in an idle period, the ticks count as run. So timers, timer fields and `room.tick` agree.
+  replica.skipTo(replica.tick + ticks)
   markEvicted(replica, evicted, next.game.maxPlayers)
   return replica
 }
@@ -211,9 +243,11 @@ function markEvicted({ stateTables, match }: RoomReplica, evicted: EvictedSeats,
   }
 }
 
-/** A world that has used up its ticks wakes at tick 1. Its timers keep their time. Returns the tick of the world. */
-function countAnewIfDue({ tick, stateTables }: RoomReplica): number {
-  if (tick < LAST_TICK) return tick
+/** A world that has used up its ticks, with those of its sleep, counts from 1. Its timers and seats keep their time. Returns its tick. */
+function countAnewIfDue({ tick, stateTables }: RoomReplica, sleptTicks: number): number {
+  if (tick + sleptTicks < LAST_TICK) return tick
+  for (const seat of stateTables.rowsOf(SAVED_SEATS))
+    if (seat.awayTick !== undefined) Object.assign(seat, { awayTick: seat.awayTick - tick + 1 })
   for (const timer of stateTables.rowsOf(TIMERS))
     Object.assign(timer, { dueTick: Math.max(1, timer.dueTick - tick + 1) })
   for (const effect of stateTables.rowsOf(EFFECTS)) Object.assign(effect, { tick: 1 })

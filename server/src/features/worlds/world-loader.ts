@@ -4,7 +4,7 @@
  */
 
 import { type CloseReason, NetError } from '@tickmesh/shared'
-import { optionsForRules } from '../../room/api/creation-options.ts'
+import { isForTimer, optionsForRules } from '../../room/api/creation-options.ts'
 import { type NewRoom, resumeRoom } from '../../room/backup/resume-room.ts'
 import type { RoomReplica } from '../../room/backup/room-replica.ts'
 import type { RoomOptions } from '../../room/match/room-options.ts'
@@ -39,7 +39,7 @@ interface LoaderParts {
 
 type State =
   | { readonly name: 'new' | 'loading' | 'empty' }
-  | { readonly name: 'fetching'; readonly fetcher: WorldFetcher }
+  | { readonly name: 'fetching'; readonly fetcher: WorldFetcher; readonly tickAtMs: number | undefined }
   | { readonly name: 'reading'; readonly job: TimeSlicedJob<RoomReplica> }
   | { readonly name: 'refused'; readonly reason: CloseReason; readonly untilMs: number }
 
@@ -48,6 +48,7 @@ type Regions = Readonly<Record<'region' | 'home', string | undefined>>
 
 /** A refused room stays this long, so that players who come by way of another shard learn the cause, too. */
 const REFUSED_MS = 2_000
+const DELETED: CloseReason = { code: 'NOT_READY', message: 'The world of this room was just deleted. Try again.' }
 const RESET = 'call server.deleteWorld(room)'
 const RESET_IN_DEVELOPMENT =
   'stop the server, and delete the folder data. With TICKMESH_DATABASE=memory, each restart does'
@@ -75,7 +76,7 @@ export class WorldLoader {
     const { seats, feed, options } = parts
     if (this.#state.name === 'new') this.#load(options)
     if (this.#state.name === 'empty') return true
-    if (this.#state.name === 'fetching') this.#fetch(parts, this.#state.fetcher)
+    if (this.#state.name === 'fetching') this.#fetch(parts, this.#state)
     if (this.#state.name === 'reading' && this.#state.job.isDone && this.#wake(parts, this.#state.job)) return true
     if (this.#state.name !== 'refused') return false
     const { reason, untilMs } = this.#state
@@ -91,16 +92,17 @@ export class WorldLoader {
     if (this.#state.name === 'reading') this.#state.job.cancel()
   }
 
-  #fetch({ match, hooks, options }: LoadingRoom, fetcher: WorldFetcher): void {
+  #fetch({ match, hooks, options }: LoadingRoom, { fetcher, tickAtMs }: Extract<State, { name: 'fetching' }>): void {
     fetcher.poll(options.clock.nowMs())
     const { result } = fetcher
     if (result === undefined) return
     if (result === 'unavailable') return this.#refuse(databaseUnavailable().reason, Number.NEGATIVE_INFINITY)
-    const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result)
+    const sleptMs = tickAtMs === undefined ? 0 : options.clock.nowMs() - tickAtMs
+    const work = readWorldInSteps({ game: match.game, rules: hooks.rules }, result, sleptMs)
     this.#state = { name: 'reading', job: options.slicedJobs.start(this.#loads.converting(this.#world.key, work)) }
   }
 
-  #load({ id, clock }: RoomOptions): void {
+  #load({ id, clock, created }: RoomOptions): void {
     const { key } = this.#world
     const { region, home } = this.#regions
     const elsewhere = (other: string) => this.#refuse(livesElsewhere(id, other), clock.nowMs())
@@ -112,12 +114,15 @@ export class WorldLoader {
       movesHome: home !== undefined,
       mayCut: true,
       elsewhere,
-      taken: ({ hold, data, ...row }) => {
+      taken: ({ hold, data, sleptMs, ...row }) => {
         this.#run.add({ key, hold }, WORLD_ROW)
+        // The timer of a world that was deleted since must not create a new one.
+        if (data === null && isForTimer(created)) return this.#refuse(DELETED, Number.NEGATIVE_INFINITY)
+        const tickAtMs = sleptMs === undefined ? undefined : clock.nowMs() - sleptMs
         this.#state =
           data === null
             ? { name: 'empty' }
-            : { name: 'fetching', fetcher: new WorldFetcher(this.#database, { key, hold }, { ...row, data }) }
+            : { name: 'fetching', fetcher: new WorldFetcher(this.#database, { key, hold }, { ...row, data }), tickAtMs }
       },
       failed: ({ reason }) => {
         this.#state = { name: 'refused', reason, untilMs: Number.NEGATIVE_INFINITY }

@@ -15,6 +15,7 @@ export interface ListableRoom {
   /** Has the listing as of the newest final tick. */
   readonly parts?: { readonly output?: { readonly listing: RoomListing | undefined } }
   readonly lifecycle?: { readonly isHeld: boolean }
+  readonly closePolicy?: { readonly isOnlyForTimers: boolean }
   readonly saves?: { readonly isWaking: boolean } | undefined
   readonly seats: { readonly free: { readonly takenByPeople: number } }
 }
@@ -77,7 +78,7 @@ export class ListingPublisher {
 function entryOf(
   id: string,
   epoch: RoomEpoch,
-  { match, seats, saves, lifecycle, parts }: ListableRoom,
+  { match, seats, saves, lifecycle, closePolicy, parts }: ListableRoom,
   about: ListingContext,
 ): OwnRoom {
   const { draining, standbys } = about
@@ -91,13 +92,15 @@ function entryOf(
   const isClosed = draining || isUnknown || lifecycle?.isHeld === true || listing?.state === 'closed'
   const state = isClosed ? 'closed' : isFull ? 'full' : 'open'
   const game = about.namesGame && match.game && { schema: versionText(match.game.schemaHash) }
+  const attributes = listing?.attributes ?? NO_ATTRIBUTES
   return {
     id,
     epoch,
     state,
     players,
     maxPlayers,
-    attributes: listing?.attributes ?? NO_ATTRIBUTES,
+    // No list shows a private room, but its players can still join it by its id.
+    attributes: closePolicy?.isOnlyForTimers === true ? { ...attributes, private: true } : attributes,
     holders: standbys,
     ...game,
   }

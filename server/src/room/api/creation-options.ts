@@ -11,6 +11,13 @@ type Created = Readonly<Record<string, unknown>>
 /** The `options` of the lobby's `create` stand under this name among the attributes. The lobby lists no object. */
 export const UNLISTED = 'tickmesh:options'
 
+/** What a room is made with that wakes for a timer. It then takes those of its world. No client can give an object. */
+export const FOR_TIMER: Created = { 'tickmesh:wake': {} }
+
+export function isForTimer(created: Created | undefined): boolean {
+  return isRecord(created?.['tickmesh:wake'])
+}
+
 /** Returns what the rules get as `room.options`. An attribute wins over an option of the same name. */
 export function optionsForRules({ [UNLISTED]: options, ...attributes }: Created = {}): Created {
   // Rules may show their `room.options` to players, and the roster has accounts.

@@ -550,7 +550,7 @@ export interface Room<S extends Shape = Shape> {
   /**
    * Sets how long a disconnected player keeps its seat: in ms since the disconnect, or until the `'match'` ends. It also
    * applies to players who are away now. `undefined` restores the server's default.
-   * A shorter time can remove them at once. A persistent room saves such seats, and their time runs while it sleeps. A
+   * A shorter time can remove them at once. A persistent room saves such seats, and wakes for their ends and its timers. A
    * player whose time is over leaves when the room next wakes.
    *
    *     room.setGrace('match') // when the cards are dealt

@@ -6,6 +6,7 @@ import { isRecord, type OrphanedData } from '@tickmesh/shared/internal'
 import { IDLE_TIMES } from '../players/replicated-afk-time.ts'
 import { SESSIONS } from '../players/session-state.ts'
 import { type NamedTimer, TIMERS } from '../rules/tick-timers.ts'
+import { SAVED_SEATS } from '../seats/saved-seats-state.ts'
 import { WATCHES } from '../state/kill-cam-state.ts'
 import type { ReplicaStateTables } from './replica-state-tables.ts'
 
@@ -17,6 +18,9 @@ export function convertTickRate(tables: ReplicaStateTables, tick: number, factor
   for (const session of tables.rowsOf(SESSIONS))
     if (session.away?.sinceTick !== undefined)
       session.away = { ...session.away, sinceTick: moved(session.away.sinceTick) }
+  for (const seat of tables.rowsOf(SAVED_SEATS))
+    if (seat.awayTick !== undefined)
+      Object.assign(seat, { awayTick: tick + Math.floor((seat.awayTick - tick) * factor) })
   for (const watch of tables.rowsOf(WATCHES)) {
     const { ticksAgo, lastTick } = watch
     Object.assign(watch, { ticksAgo: Math.round(ticksAgo * factor), lastTick: lastTick && moved(lastTick) })

@@ -99,9 +99,16 @@ export type Evict = (seat: number, who: Newcomer, reason: CloseReason, prepare: 
 /** The seats that a persistent room saves with its world. */
 interface SavedSeatsService {
   isDraining: boolean
+  readonly size: number
   /** Whether the player keeps its seat if the room goes to sleep now. */
   keeps(player: ServerPlayer): boolean
   keepsAll(players: readonly ServerPlayer[]): boolean
+  /** Whether a timer is due so soon that a sleep would not pay. */
+  readonly isTimerNear: boolean
+  /** Whether the rules wait for an effect or an `async` function. */
+  readonly isWaiting: boolean
+  /** In the first tick after a sleep, runs the overdue timers before anything that has happened later. */
+  catchUp(): void
   /** Removes the saved seats that this version lacks. */
   evict(evict: Evict): void
   endMatch(): void

@@ -8,11 +8,14 @@
  * - A private room also waits for players who have lost the connection, for example because they sent the link to friends
  *   with their phone, which then suspended the client. Players who leave end the room, as in any other room.
  *
+ * A persistent room with saved seats sleeps instead, unless a timer is near. If only a timer has woken it, it does so soon.
+ *
  * Bots do not count: they come and go with the people.
  */
 import type { CloseReason } from '@tickmesh/shared'
 import { assert } from '@tickmesh/shared/internal'
 import type { TickHandle } from '../../tick/tick-loop.ts'
+import { isForTimer } from '../api/creation-options.ts'
 import type { RepeatedEnd } from '../effects/repeated-end.ts'
 import type { FeatureRegistry } from '../extension/feature-registry.ts'
 import type { Commit } from '../match/commit.ts'
@@ -28,7 +31,9 @@ const DOZE_AFTER_MS = 2_000
 const DOZE_MS = 100
 const AWAITED_MS = 300_000
 /** After all people have been away for this long, a persistent room sleeps with their seats, and a full server ends the room. */
-const ABANDONED_MS = 120_000
+export const ABANDONED_MS = 120_000
+/** A room that has woken for a timer stays this long, for a player who has just been sent to it. */
+const UNVISITED_MS = 5_000
 /** After this long, any other room ends, whatever its grace periods. A persistent room ends when they are over. */
 const MAX_ABANDONED_MS = 3_600_000
 const ALL_AWAY: CloseReason = { code: 'ROOM_CLOSED', message: 'The room closed, because all its players were away.' }
@@ -80,11 +85,21 @@ export class RoomClosePolicy {
   ticksLeft = NEVER
   /** True while the room waits for players, although it is empty. */
   isAwaited: boolean
+  /** True if a timer has woken the room, and no person has been connected since. */
+  private isUnvisited: boolean
+  /** True if the room would sleep, but for a timer that is near. */
+  private isKeptByTimer = false
 
   constructor(options: RoomOptions, commit: Commit) {
     this.commit = commit
     this.options = options
-    this.isAwaited = Object.keys(options.created ?? {}).length > 0
+    this.isUnvisited = isForTimer(options.created)
+    this.isAwaited = !this.isUnvisited && Object.keys(options.created ?? {}).length > 0
+  }
+
+  /** True while the room is awake only for its timers. The lobby treats it as one that sleeps. */
+  get isOnlyForTimers(): boolean {
+    return this.isUnvisited || this.isKeptByTimer
   }
 
   /** True once the last tick has run. */
@@ -134,18 +149,26 @@ export class RoomClosePolicy {
   endTick(tick: number, seats: Seats, handle: TickHandle, featureRegistry: FeatureRegistry): void {
     assert(tick > this.commit.tick, "a tick's record says whether it is the last")
     if (tick >= LAST_TICK) this.reason ??= OUT_OF_TICKS
+    if (this.isUnvisited && hasConnectedPerson(seats.players)) this.isUnvisited = false
     if (this.reason === undefined) this.endIfIdle(seats, handle, featureRegistry)
     this.awayTicks = seats.disconnected.count > 0 && areAllAway(seats.players) ? this.awayTicks + 1 : 0
     if (this.awayTicks > 0) this.endIfAbandoned(seats, handle.rate, featureRegistry)
+    else this.isKeptByTimer = false
     if (this.reason !== undefined) this.lastTick = tick
   }
 
   private endIfAbandoned({ players, free }: Seats, tickRate: number, { services, keepsOpen }: FeatureRegistry): void {
-    if (this.awayTicks * 1000 < ABANDONED_MS * tickRate || keepsOpen || free.reservations.size > 0) return
+    const waitMs = this.isDoneWithTimer(services) ? UNVISITED_MS : ABANDONED_MS
+    if (this.awayTicks * 1000 < waitMs * tickRate || keepsOpen || free.reservations.size > 0) return
     const { saves, savedSeats } = services
-    let mayEnd = this.awayTicks * 1000 >= MAX_ABANDONED_MS * tickRate && saves?.head.world === undefined
-    if (savedSeats !== undefined && !mayEnd) mayEnd = savedSeats.keepsAll(players)
-    if (mayEnd) this.reason ??= ALL_AWAY
+    const isOver = this.awayTicks * 1000 >= MAX_ABANDONED_MS * tickRate && saves?.head.world === undefined
+    const maySleep = savedSeats?.keepsAll(players) === true
+    this.isKeptByTimer = maySleep && savedSeats.isTimerNear
+    if (isOver || (maySleep && !this.isKeptByTimer)) this.reason ??= ALL_AWAY
+  }
+
+  private isDoneWithTimer({ savedSeats }: FeatureRegistry['services']): boolean {
+    return this.isUnvisited && savedSeats?.isWaiting !== true
   }
 
   /** Closes the room once its last tick is logged, so that the last snapshot is final, or after 1 s. */
@@ -167,7 +190,8 @@ export class RoomClosePolicy {
     const dozeMs = hasPlayed && emptyMs < DOZE_AFTER_MS ? 0 : DOZE_MS
     if (this.emptyTicks > 0 && !featureRegistry.services.spectators?.count)
       handle.markEmpty(Math.max(1, Math.floor((dozeMs * handle.rate) / 1000)))
-    const maxMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
+    const usualMs = this.isAwaited ? AWAITED_MS : hasPlayed ? idleMs : Math.min(idleMs, UNPLAYED_MS)
+    const maxMs = this.isDoneWithTimer(featureRegistry.services) ? Math.min(usualMs, UNVISITED_MS) : usualMs
     const leftMs = (this.isOutdated && hasPlayed && !this.isAwaited ? 0 : maxMs) - emptyMs
     if (leftMs < 0 && free.taken === 0 && !featureRegistry.keepsOpen) this.reason = NOBODY_LEFT
     this.ticksLeft = this.emptyTicks === 0 || leftMs < 0 ? NEVER : Math.floor((leftMs * handle.rate) / 1000)
@@ -189,6 +213,11 @@ export class RoomClosePolicy {
     }
     return hasPeople ? this.options.created?.private === true : this.isAwaited
   }
+}
+
+function hasConnectedPerson(players: Seats['players']): boolean {
+  for (let i = 0; i < players.length; i++) if (players[i]?.away === false && players[i]?.who.isBot !== true) return true
+  return false
 }
 
 /** False if there are no people. */

@@ -1,5 +1,6 @@
 /**
- * The timers of a room. They count ticks, not clock time, so they stop while the room is paused. Timers run before the
+ * The timers of a room. They count ticks, not clock time, so they stop while the room is paused. A world with saved seats
+ * skips the ticks of its sleep. Timers run before the
  * steps of their tick. Timers that are due in the same tick run in the order in which they were started. A repeating
  * timer counts as started again each time it runs, and so does a timer that has thrown.
  */
@@ -90,6 +91,16 @@ export class TickTimers implements StateOwner {
     return first
   }
 
+  /** When the rules' next timer is due. One whose function waits is overdue. */
+  get namedDueTick(): number | undefined {
+    return this.awaited.size > 0 ? 0 : this.waiting.at(-1)?.dueTick
+  }
+
+  get hasOneOff(): boolean {
+    for (let i = 0; i < this.waiting.length; i++) if (this.waiting[i]?.everyTicks === 0) return true
+    return false
+  }
+
   /** How many timers wait, and the `max` that are due first. */
   upcoming(max: number): { count: number; next: NamedTimer[] } {
     return { count: this.waiting.length, next: this.waiting.slice(-max).reverse() }
@@ -153,11 +164,12 @@ export class TickTimers implements StateOwner {
     this.options.adoptedTimers?.set(this.options.id, this)
   }
 
-  run(tick: number): void {
+  /** Runs, in `tick`, the timers that are due by `dueBy`. */
+  run(tick: number, dueBy = tick): void {
     if (this.alarms.size > 0 && this.phase === 'running') this.runAlarms(tick)
     while (this.phase === 'running') {
       const next = this.waiting.at(-1)
-      if (next === undefined || next.dueTick > tick) return
+      if (next === undefined || next.dueTick > dueBy) return
       this.waiting.pop()
       if (next.everyTicks > 0) this.requeue(next, tick + next.everyTicks)
       this.perform(next, next.run)

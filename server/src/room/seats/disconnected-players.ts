@@ -87,17 +87,23 @@ export class DisconnectedPlayers {
     for (const disconnection of this.disconnections.values()) disconnection.untilMs += ms
   }
 
-  /** Removes and returns the players whose grace time is over, or that the rules have removed. */
+  /** Removes and returns the players whose grace time is over, or that the rules have removed. The earliest end comes first. */
   takeExpired(): readonly (readonly [ServerPlayer, CloseReason])[] {
     const nowMs = this.clock.nowMs()
     const expired: (readonly [ServerPlayer, CloseReason])[] = []
     for (const [player, { untilMs, reason }] of this.disconnections) {
       const { endReason } = player.connection
-      if (nowMs < untilMs && endReason === undefined) continue
-      this.disconnections.delete(player)
-      expired.push([player, endReason ?? reason])
+      if (nowMs >= untilMs || endReason !== undefined) expired.push([player, endReason ?? reason])
     }
+    if (expired.length > 0) this.take(expired)
     return expired
+  }
+
+  private take(expired: (readonly [ServerPlayer, CloseReason])[]): void {
+    const nowMs = this.clock.nowMs()
+    const endMs = (player: ServerPlayer) => Math.min(nowMs, this.of(player)?.untilMs ?? nowMs)
+    expired.sort(([a], [b]) => endMs(a) - endMs(b))
+    for (const [player] of expired) this.disconnections.delete(player)
   }
 
   /** Tells the game's server code who has lost its connection or is back since the last tick. */

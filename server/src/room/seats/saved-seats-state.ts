@@ -11,7 +11,9 @@ export interface SavedSeat {
   readonly team: unknown
   /** The player's own grace period, if it has one. */
   readonly graceMs?: number | undefined
-  /** Since when the player is away, in ms since 1970. Undefined if it was connected. */
+  /** Since when the player is away. It may lie before tick 0. Undefined if the player was connected. */
+  readonly awayTick?: number | undefined
+  /** What worlds of database format 2 or earlier have instead, in ms since 1970. */
   readonly awaySinceMs?: number | undefined
   /** True if its account was erased. The player then has the game's initial attributes. */
   readonly isErased?: boolean | undefined
@@ -37,6 +39,7 @@ export const SAVED_SEATS = table<SavedSeat>({
     joinedMs: optional(TIME),
     roomGraceMs: optional(TIME),
     leavesWith: optional(listOf(COUNT, Number.POSITIVE_INFINITY)),
+    awayTick: optional(TIME),
   },
   max: 1_000,
 })
