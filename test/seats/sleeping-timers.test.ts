@@ -11,6 +11,7 @@ import { ListingPublisher } from '../../server/src/lobby/state/listing-publisher
 import type { LogLine } from '../../server/src/log/log-line.ts'
 import { packNotes, unpackNotes } from '../../server/src/room/backup/state-change-codec.ts'
 import type { Store } from '../../server/src/store/store-api.ts'
+import { regionsLab } from '../saves/regions-lab.ts'
 import { PATH } from './card-table.ts'
 
 const LONG = { tags: ['long'] }
@@ -139,6 +140,31 @@ it('one of three servers wakes it, and none of another game', LONG, async () => 
   expect([calls, count('world-not-woken')]).toEqual([['wake at 11', 'turn at 11', 'wake at 21', 'turn at 21'], 0])
 })
 
+it.each([
+  ['its home', undefined, 'eu'],
+  ['the region that its rules name now', 'us', 'us'],
+])('only %s wakes it', LONG, async (_name, homeRegion, expected) => {
+  const woken: string[] = []
+  const rulesIn = (region: string, more = {}) => ({
+    lasting: true,
+    onCreate(room) {
+      room.setGrace(DAY)
+      room.schedule('timeUp', 20_000)
+    },
+    timers: { timeUp: () => void woken.push(region) },
+    ...more,
+  })
+  const { start, run } = regionsLab(board(), rulesIn('eu'))
+  const first = start('eu')
+  await first.join('ann')
+  await run(1_000)
+  first.lab.host.close()
+  await run(1_000)
+  for (const region of ['us', 'eu']) start(region, { rules: rulesIn(region, { homeRegion }) })
+  await run(MINUTE)
+  expect(woken).toEqual([expected])
+})
+
 it('a server without players asks nothing until a world is due', LONG, async () => {
   const { start, sleep, run, database, calls } = deployment({ effects: undefined, timers: { timeUp() {} } })
   await sleep()
@@ -234,6 +260,8 @@ it('a short repeating timer keeps its room awake, but out of the lobby', LONG, a
   ;(await sit(lab, 'ann'))()
   list()
   await run(5.2 * MINUTE)
+  // So it keeps no server up that could sleep.
+  expect(lab.host.bots.seatsOfPeople).toBe(0)
   list()
   await sit(lab, 'ann')
   list()

@@ -77,6 +77,34 @@ export function restoreSuite(rig: RestoreRig): void {
     return { where, backup }
   }
 
+  it('migrates tables of format 2, and brings back the wake times of their backup', async () => {
+    const [where, before, after] = [await rig.create(), newPath(), newPath()]
+    const key = 'room:game:table'
+    await on(where, async ({ play, sql }) => {
+      await play('ann', 'on Monday')
+      await sql('DROP TABLE tickmesh_wakes')
+      await sql(`UPDATE tickmesh_meta SET value = '2' WHERE name = 'format'`)
+    })
+    await rig.backUp(where, before)
+    await on(where, async ({ ask, room }) => {
+      const { run, save } = await room()
+      const { hold } = (await ask('take', { run, key })) as { hold: number }
+      const content = { version: 2, data: 'world', wake: { ageMs: 1_000, inMs: 1 } }
+      await save('a', [''], { key, hold, content, frees: true, mayBeFree: false })
+      await ask('endRun', { run, save: 'a' })
+    })
+    await rig.backUp(where, after)
+    const due = (backup: string) =>
+      restore(backup, where, 'own').then(() =>
+        on(where, async ({ ask, saved }) => [
+          await saved('ann'),
+          (await ask('claimWakes', { game: 'game', region: '', limit: 1 })).worlds,
+        ]),
+      )
+    expect(await due(before)).toEqual(['on Monday', []])
+    expect(await due(after)).toEqual(['on Monday', [{ key, attempts: 1 }]])
+  })
+
   it('brings all of an account back, keeps what it replaces, and can be undone', async () => {
     const texts = [`'"\\ ☃😀 $1`, 'x'.repeat(5_000), 'y'.repeat(300_000)]
     const { where, backup } = await backedUp(async ({ play, ask }) => {

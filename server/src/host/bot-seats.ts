@@ -119,14 +119,15 @@ export class Bots implements BotGateway {
     return people
   }
 
-  /** How many seats people have, or have reserved. */
+  /** How many seats people have, or have reserved. Those of a room that is awake only for its timers are saved, and left out. */
   get seatsOfPeople(): number {
     let taken = 0
-    for (const { seats } of this.runner.rooms.values()) taken += seats.free.takenByPeople
+    for (const { seats, closePolicy } of this.runner.rooms.values())
+      if (!closePolicy.isOnlyForTimers) taken += seats.free.takenByPeople
     return taken
   }
 
-  /** Like `seatsOfPeople > 0`, but stops at the first room that has one. */
+  /** Whether any room has a person's seat. */
   get hasPeople(): boolean {
     for (const { seats } of this.runner.rooms.values()) if (seats.free.takenByPeople > 0) return true
     return false

@@ -6,7 +6,6 @@
 import type { CloseReason } from '@tickmesh/shared'
 import type { ProxyConnection } from '../connections/room-directory.ts'
 import type { Log } from '../log/log-line.ts'
-import type { ServerPlayer } from '../room/players/player.ts'
 import type { Participant } from '../room/seats/connection-handler-api.ts'
 
 /** What parking uses of a client's session. */
@@ -31,9 +30,11 @@ export class ClientParking {
   afterMs: number | undefined
   /** How many checks have found an active client. The shards of one machine report it to their supervisor. */
   activeChecks = 0
+  /** Whether `seats` leaves this room out. */
+  ignoresRoom = (_id: string): boolean => false
   readonly #log: Log
   #quietSinceMs: number | undefined
-  #parked: ServerPlayer[] = []
+  #parked: Pick<Participant, 'player' | 'roomId'>[] = []
 
   constructor(afterMs: number | undefined, log: Log) {
     this.afterMs = afterMs
@@ -42,7 +43,7 @@ export class ClientParking {
 
   /** How many seats are kept for parked players. */
   get seats(): number {
-    return this.#parked.filter(({ seated }) => seated).length
+    return this.#parked.filter(({ player, roomId }) => player.seated && !this.ignoresRoom(roomId)).length
   }
 
   /** Restarts the wait, as when a client of another shard is active. */
@@ -54,7 +55,7 @@ export class ClientParking {
   check(sessions: Iterable<Session>, nowMs: number): void {
     if (!this.afterMs) return
     if (this.#parked.length > 0)
-      this.#parked = this.#parked.filter(({ seated, connection }) => seated && !connection.isOpen)
+      this.#parked = this.#parked.filter(({ player }) => player.seated && !player.connection.isOpen)
     let clients = 0
     let isActive = false
     for (const session of sessions) {
@@ -76,7 +77,7 @@ export class ClientParking {
 
   #park(session: Session): void {
     const { phase } = session
-    if (phase.name === 'playing' && phase.participant.player.seat > 0) this.#parked.push(phase.participant.player)
+    if (phase.name === 'playing' && phase.participant.player.seat > 0) this.#parked.push(phase.participant)
     session.park(PARKED)
   }
 }

@@ -27,7 +27,10 @@ export class IdleShutdownMonitor {
   constructor(server: IdleServer, afterMs: number) {
     this.#server = server
     this.#afterMs = afterMs
-    if (server.parking) server.parking.afterMs ??= PARK_AFTER_DELAYS * afterMs
+    const { parking, host } = server
+    if (parking === undefined) return
+    parking.afterMs ??= PARK_AFTER_DELAYS * afterMs
+    parking.ignoresRoom = (id) => host.runner.rooms.get(id)?.closePolicy.isOnlyForTimers === true
   }
 
   /** Call this for each request and connection, except health checks and metrics. */

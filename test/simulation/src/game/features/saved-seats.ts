@@ -25,7 +25,11 @@ const ALARM_MS = 270_000
 /** The clocks of machines drift, and an idle shard may need its next look at the database. */
 const ALARM_SLACK_MS = { early: 3_000, late: 10_000 }
 /** The timers of other features that would keep a room awake. */
-const SHORT_TIMERS = ['beat', 'bomb', 'judge']
+const SHORT_TIMERS = [
+  ['timers', 'beat'],
+  ['timers', 'bomb'],
+  ['people', 'judge'],
+] as const
 
 const hushed = new WeakSet<FeatureContext>()
 /** True once the short timers are stopped, so that the rooms can sleep. */
@@ -55,7 +59,7 @@ export const savedSeats: MakeFeature = (stage) => {
   }
 
   function setAlarm(room: Room<Sim>): void {
-    for (const name of SHORT_TIMERS) room.unschedule(name)
+    for (const [feature, name] of SHORT_TIMERS) if (stage.has(feature)) room.unschedule(name)
     room.schedule('alarm', ALARM_MS)
     alarms.set(room.id, stage.time.now() + ALARM_MS)
   }
@@ -99,6 +103,8 @@ export const savedSeats: MakeFeature = (stage) => {
         lostMatches.set(room.id, lost)
       },
     }),
+    // Faults can fail several wakes in a row.
+    expectedErrors: ['world-not-woken'],
     began() {
       beganMs = stage.time.now()
     },
