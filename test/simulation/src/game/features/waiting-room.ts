@@ -35,7 +35,7 @@ export const waitingRoom: MakeFeature = (stage) => {
     if (room.attributes.game !== 'none') accuse('a game runs')
     if (draining.has(room) || kept.get(room)?.closePolicy.reason !== undefined) accuse('the room ends')
     if (players.length < all.length && isRated(room)) accuse('a ranked player is left out')
-    if (room.tick % 5 === 0) {
+    if (room.random() < 0.3) {
       counts.refusals++
       room.attributes.game = 'refused'
       throw new NetError('REQUEST_REFUSED', 'Not now.')
@@ -56,7 +56,7 @@ export const waitingRoom: MakeFeature = (stage) => {
       withWaitingRoom(own as Rules<Sim>, {
         isWaiting: (room) => room.attributes.game === 'none',
         start(room, players) {
-          if (room.tick % 3 !== 0) return begin(room, players)
+          if (room.random() < 0.5) return begin(room, players)
           counts.asyncStarts++
           return sleep(timer, LOAD_MS).then(() => () => begin(room, players))
         },
