@@ -57,6 +57,7 @@ export function crimesOfRules(
     () => room.rate([2, 1]),
     () => {
       room.setGrace(0)
+      room.liftKick(room.kicks[0]?.id ?? '')
       room.allowReturn()
       victim?.setGrace(0)
       return victim && room.kick(victim, 'loot')

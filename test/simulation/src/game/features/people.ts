@@ -19,7 +19,7 @@ const PARDON_MS = 2_000
 const ROOM_GRACE_MS = GRACE_MS - 1_000
 
 export const people: MakeFeature = (stage) => {
-  const counts = { newTabs: 0, kicks: 0, refusals: 0 }
+  const counts = { newTabs: 0, kicks: 0, lifts: 0, refusals: 0 }
   const graceOf = (room: string) => (savesSeats(stage, room) ? SAVED_GRACE_MS : ROOM_GRACE_MS)
   const ownGraceOf = (room: string, player: Player<Sim>) =>
     indexOf(player) % 2 === 1 ? graceOf(room) - 1_000 : undefined
@@ -39,7 +39,10 @@ export const people: MakeFeature = (stage) => {
     for (const player of room.players.values())
       if (accountOf(player.identity) === account && player.id !== id)
         stage.accuse('kicked player is back', `${room.id} ${player.id}`)
-    room.allowReturn(account)
+    const kick = room.kicks.find((one) => one.id === id)
+    if (kick?.account !== account) stage.accuse('kick is not listed', `${room.id} ${id}`)
+    if (room.tick % 2 === 0) room.allowReturn(account)
+    else if (room.liftKick(id)) counts.lifts++
   }
 
   return {
