@@ -41,7 +41,7 @@ export const people: MakeFeature = (stage) => {
         stage.accuse('kicked player is back', `${room.id} ${player.id}`)
     const kick = room.kicks.find((one) => one.id === id)
     if (kick?.account !== account) stage.accuse('kick is not listed', `${room.id} ${id}`)
-    if (room.tick % 2 === 0) room.allowReturn(account)
+    if (id.charCodeAt(0) % 2 === 0) room.allowReturn(account)
     else if (room.liftKick(id)) counts.lifts++
   }
 
