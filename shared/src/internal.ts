@@ -457,6 +457,7 @@ export {
   type PlainObject,
   packedKeyBytes,
   setOwn,
+  utf8Length,
 } from './wire/messages/plain-data.ts'
 export { type EpochTriple, epochTag, isEpochTriple, isStaleEpoch, NO_TAG } from './wire/messages/room-epoch.ts'
 export { packShortAttributes, unpackShortAttributes } from './wire/messages/short-attributes.ts'

@@ -24,7 +24,7 @@ const pick =
 
 const LIMITS = {
   'the size of a character': [pick('a'.repeat(70_000)), 'Save at most 65536'],
-  'the depth of a character': [pick(nested(70)), 'levels deep'],
+  'the depth of a character': [pick(nested(63)), 'character.bag.* 64 levels deep'],
   'the range of a number in a message': [(room, player) => room.send(player, 'bag', { gold: 100 }), 'allows 0 to 99'],
   'the length of a list in a message': [(room) => room.broadcast('bag', { items: [1, 2, 3] }), 'at most 2'],
   'the size of a message': [(room) => room.broadcast('bag', { notes: Array(60).fill('ä'.repeat(4_096)) }), 'too large'],

@@ -68,11 +68,11 @@ it('a change that cannot be saved whole changes no character', async () => {
         b.bag.push(item)
       }),
     )
-  expect(give(Number.NaN)).toThrow('bag.0 is NaN')
-  expect(give(undefined)).toThrow('bag.0 is undefined')
-  expect(give({ at: new Date() })).toThrow('bag.0.at is a Date')
+  expect(give(Number.NaN)).toThrow('bag[0] is NaN')
+  expect(give(undefined)).toThrow('bag[0] is undefined')
+  expect(give({ at: new Date() })).toThrow('bag[0].at is a Date')
   expect(give(new Map())).toThrow('a Map')
-  expect(give(circle)).toThrow('levels deep')
+  expect(give(circle)).toThrow('character.bag[0] and character.bag[0][0] are the same object')
   expect(give('€'.repeat(22_000))).toThrow('TOO_LARGE')
   expect(() => pay(ann, ann, 1)).toThrow('same player twice')
   expect(() => room.call(() => hero.change(ann.player, async (a) => a.gold++))).toThrow('async')
@@ -85,8 +85,8 @@ it('what a change takes out of a character can only be read afterwards, and what
   const { room, ann, bob } = await market()
   const sword = { wear: 0, gems: ['ruby'] }
   let taken = sword
-  room.call(() => hero.change(ann.player, ({ bag }) => [bag.push(sword, sword), sword.wear++]))
-  sword.wear = 9
+  room.call(() => hero.change(ann.player, ({ bag }) => [bag.push(sword, { wear: 1, gems: ['ruby'] }), sword.wear++]))
+  expect(() => room.call(() => (sword.wear = 9))).toThrow('character.bag[0] is only a copy')
   room.call(() =>
     hero.change([ann.player, bob.player], (a, b) => {
       taken = a.bag[0] as typeof sword
@@ -228,7 +228,7 @@ it.each(['', '{"gold":', 'null', '[]', '7'])('the saved text %j counts as damage
 it('saved data whose migration fails, or makes it huge, is refused with the cause', () => {
   const migrate = (step: () => object) => () => unpackCharacter({ initial: {}, migrations: [step] }, 0, '{}')
   expect(migrate(async () => ({}))).toThrow('no plain object')
-  expect(migrate(() => ({ bag: 'x'.repeat(300_000) }))).toThrow('bytes as JSON')
+  expect(migrate(() => ({ bag: 'x'.repeat(300_000) }))).toThrow(/more than 65536 bytes.*character\.bag/)
 })
 
 it('a character that `initial` has made too large loads, and may change, but not grow', async () => {

@@ -44,6 +44,44 @@ const ownRows = privateState((table, seat) => table.slice(seat, seat + 5))
 const everyOther = privateState((table, seat) => table.filter((_, n) => (n + seat) % 2 === 0))
 const allRows = privateState((table) => table)
 
+interface Big {
+  counts: Record<string, number>
+  list: number[]
+  table: Line[]
+}
+
+/** 200 calls on a private state. The same code also runs on ordinary objects, with and without a copy for each call. */
+function againstPlain(
+  name: string,
+  initial: (size: number) => Partial<Big>,
+  run: (data: Big, n: number) => unknown,
+): Row {
+  return {
+    name: `state, 200 calls, ${name}`,
+    sizes: [600, 6_000],
+    async measure(size) {
+      const make = (): Big => ({ counts: {}, list: [], table: [], ...initial(size) })
+      const state = defineState({ initial: make })
+      const game = defineGame({ id: 'big', state: stateOf<typeof state>() })
+      const { room } = (await started(testMatch(game, defineRules(game, { state })))).match
+      const calls = (call: (n: number) => unknown) =>
+        timed(() => {
+          for (let n = 0; n < 200; n++) call(n)
+        })
+      const [plain, copied] = [make(), make()]
+      const { cpuMs: plainMs } = await calls((n) => run(plain, n))
+      const { cpuMs: copiedMs } = await calls((n) => [structuredClone(copied), run(copied, n)])
+      const { cpuMs } = await calls((n) => room.call(() => void run(room.state, n)))
+      // The clock cannot time a single write to an ordinary object.
+      const ofPlain = plainMs < 1 ? {} : { 'x plain': cpuMs / plainMs }
+      return { cpuMs, also: { ...ofPlain, 'x plain with undo': cpuMs / copiedMs } }
+    },
+  }
+}
+
+const withKeys = (size: number) => ({ counts: Object.fromEntries(tableOf(size).map(({ name }) => [name, 0])) })
+const withRows = (size: number) => ({ table: tableOf(size) })
+
 function chat(players: number) {
   const number = { n: int(0, 1_000_000) }
   const game = defineGame({
@@ -94,6 +132,21 @@ export const DATA_ROWS: readonly Row[] = [
   { name: 'state for 5 s, 4 filtered views: rows', sizes: ROWS, measure: (rows) => everyOther(rows) },
   { name: 'state for 5 s, 4 views of all: rows', sizes: ROWS, measure: (rows) => allRows(rows) },
   { name: 'state for 5 s, 100 rows: views', sizes: [4, 40], measure: (players) => everyOther(100, players) },
+  againstPlain('every key changes: keys', withKeys, ({ counts }, n) => {
+    for (const key of Object.keys(counts)) counts[key] = (counts[key] ?? 0) + n
+  }),
+  againstPlain('one key changes: keys', withKeys, ({ counts }, n) => (counts['player 7'] = n)),
+  againstPlain('every key is read: keys', withKeys, ({ counts }) => Object.values(counts).reduce((a, b) => a + b)),
+  againstPlain('every row changes: rows', withRows, ({ table }) => {
+    for (const row of table) row.score++
+  }),
+  againstPlain('one row changes: rows', withRows, ({ table }, score) => Object.assign(table[7] ?? {}, { score })),
+  againstPlain('every row is read: rows', withRows, ({ table }) => table.reduce((sum, { score }) => sum + score, 0)),
+  againstPlain(
+    'a push: items',
+    (size) => ({ list: Array(size).fill(0) }),
+    ({ list }, n) => list.push(n),
+  ),
   {
     name: 'broadcasts to 16, both ends: messages',
     sizes: [500, 5_000],

@@ -92,9 +92,11 @@ it('attributes that fill three quarters of their limit are named in the log once
     server.play(clients, 2)
   }
   expect(logged('attributes-nearly-full')).toEqual([
-    expect.stringContaining('room.attributes are nearly full: they take 39061 of 49152 bytes, and the largest, "chat"'),
     expect.stringContaining(
-      'player.attributes are nearly full: they take 5011 of 6144 bytes, and the largest, "notes"',
+      'room.attributes is nearly full: its parts take 39061 of at most 49152 bytes, and the largest, "chat"',
+    ),
+    expect.stringContaining(
+      'player.attributes is nearly full: its parts take 5011 of at most 6144 bytes, and the largest, "notes"',
     ),
   ])
 })

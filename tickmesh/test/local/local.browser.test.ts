@@ -40,7 +40,7 @@ afterAll(() => browser?.close())
 it('Vite bundles the server for a page without Node code, and with only the packages that it needs', () => {
   const foreign = page.files.filter((file) => /node_modules|browser-external/.test(file))
   const packages = new Set(foreign.map((file) => /.*node_modules\/([^/]+)/.exec(file)?.[1] ?? file))
-  expect([...packages].sort()).toEqual(['@stablelib', 'msgpackr', 'mutative'])
+  expect([...packages].sort()).toEqual(['@stablelib', 'msgpackr'])
 })
 
 it('two players of a server in the page see each other move', async () => {

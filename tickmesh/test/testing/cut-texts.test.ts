@@ -40,7 +40,7 @@ it('a name that was cut in the middle of an emoji reaches everybody, with a repl
   await match.run(1_000)
   expect(ben.room.players.get(zoe.room.seat)?.attributes.name).toBe(MENDED)
   expect(ben.room.attributes).toEqual({
-    scores: { [MENDED + MENDED]: 1, [`Ben${MENDED}`]: 1 },
+    scores: { [MENDED + CUT]: 1, [`Ben${CUT}`]: 1 },
     late: MENDED,
     saved: '',
   })

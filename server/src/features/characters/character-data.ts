@@ -1,13 +1,14 @@
 /** Turns a character into the text that is saved, and back. Data that would not come back the same is refused. */
 import { NetError } from '@tickmesh/shared'
-import { type CharacterDefinition, equalPlain, isRecord } from '@tickmesh/shared/internal'
+import { type CharacterDefinition, equalPlain, isRecord, utf8Length } from '@tickmesh/shared/internal'
 import { ignoreRejection } from '../../log/catch-game-errors.ts'
 import { errorOf } from '../../log/game-error-log-line.ts'
-import { growth, nextVersion, utf8Length } from '../../room/drafts/frozen-versions.ts'
+import { isPlainRecord, pathText } from '../../room/drafts/containers.ts'
+import { largestPart, nextVersion, type Version } from '../../room/drafts/frozen-versions.ts'
 import { accountOf, isStorableName } from '../../store/account.ts'
 import { playerKey } from '../../store/row-key.ts'
 import type { Content } from '../../store/store-api.ts'
-import { isPlain, JSON_BYTES, JSON_FORMAT } from './character-format.ts'
+import { CHARACTER_FORMAT, LOADING_SLACK } from './character-format.ts'
 import { misfitOf, storedValueOf } from './check-field-value.ts'
 import { MAX_BYTES, type SavedField } from './saved-fields.ts'
 import { REMOVED, readStored, storedText } from './stored-character.ts'
@@ -18,11 +19,8 @@ export const FIT_REMEDY =
 export type Definition = CharacterDefinition<object>
 export type Values = Readonly<Record<string, unknown>>
 
-export interface CharacterData {
-  /** Frozen, with all that it contains. */
-  readonly value: Values
-  /** The size of `value` as JSON. */
-  readonly bytes: number
+/** Its `bytes` are those of `value` as JSON. */
+export interface CharacterData extends Version {
   /** The properties that `initial` must not fill. Some may be of other versions of the game. */
   readonly removed: readonly string[]
   /** Its `data` is serialized when a save or a copy of the room first reads it. */
@@ -51,8 +49,8 @@ export class CharacterRefusal extends NetError {
   }
 }
 
-/** What was saved must load, even if it is above the limit of changes. But a note to a standby holds only 264 kB. */
-const MAX_LOADED_BYTES = 4 * MAX_BYTES
+/** What was saved must load, even if it is above the limit of changes. */
+const MAX_LOADED_BYTES = LOADING_SLACK * MAX_BYTES
 const MAX_BOARDS = 16
 const MAX_NAME = 64
 
@@ -84,15 +82,14 @@ export function packCharacter(
   removedBefore: readonly string[],
   before?: CharacterData,
 ): CharacterData {
-  const value = nextVersion(JSON_FORMAT, data, before?.value)
+  const { value, bytes, count } = nextVersion(CHARACTER_FORMAT, data, before, LOADING_SLACK)
   if (value === before?.value) return before
   if (REMOVED in value) wrong(`the character has a property "${REMOVED}".`, 'That name is reserved.')
-  const bytes = (before?.bytes ?? 0) + growth(JSON_BYTES, value, before?.value)
   const filled = Object.entries(definition.initial).flatMap(([name, one]) => (one === undefined ? [] : name))
   const removed = [...new Set([...removedBefore, ...filled])].filter((name) => !Object.hasOwn(value, name))
   const { boards, boardProblem } = boardsOf(definition, value)
   const content = lazyContent(definition.migrations?.length ?? 0, value, removed, boards)
-  return { value, bytes, removed, content, boardProblem }
+  return { value, bytes, count, removed, content, boardProblem }
 }
 
 function lazyContent(version: number, value: Values, removed: readonly string[], boards: Content['boards']): Content {
@@ -141,7 +138,7 @@ export function unpackCharacter(
     let data: unknown = readStored(text)?.data
     for (const migrate of migrations.slice(version)) {
       data = ignoreRejection(migrate(data as never))
-      if (!isPlain(data)) throw new Error('a migration returned no plain object')
+      if (!isPlainRecord(data)) throw new Error('a migration returned no plain object')
     }
     refuseRenamed(fields, data as object, initial)
     const fills = Object.entries(initial).map(
@@ -197,8 +194,10 @@ function fitted(fields: readonly SavedField[], data: Values, stored: Values): Va
 
 function checkSize(character: CharacterData, max: number): void {
   const bytes = storedBytes(character)
-  if (bytes > max)
-    throw new NetError('TOO_LARGE', `the character has ${bytes} bytes as JSON.`, `Save at most ${MAX_BYTES}.`)
+  if (bytes <= max) return
+  const [path, size] = largestPart(CHARACTER_FORMAT, character, 'bytes')
+  const largest = pathText(CHARACTER_FORMAT.name, path)
+  throw CHARACTER_FORMAT.tooLarge(`the character has ${bytes} bytes as JSON, and ${largest} takes ${size}.`)
 }
 
 /** The size of `content.data`, which also names the removed properties. */

@@ -5,8 +5,7 @@ import { CHARACTERS, type CharacterAccess, equalPlain, type View } from '@tickme
 import { isThenable } from '../../log/catch-game-errors.ts'
 import type { Log } from '../../log/log-line.ts'
 import { LateCallError } from '../../room/api/departed-player-guard.ts'
-import { contentOf } from '../../room/drafts/draft-node.ts'
-import { DraftTree } from '../../room/drafts/draft-tree.ts'
+import { draftOf } from '../../room/drafts/draft.ts'
 import type { RoomFeature } from '../../room/extension/room-feature.ts'
 import type { Match } from '../../room/match/match.ts'
 import type { ServerPlayer } from '../../room/players/player.ts'
@@ -26,6 +25,7 @@ import {
   unpackCharacter,
   type Values,
 } from './character-data.ts'
+import { CharacterDraft } from './character-draft.ts'
 import { FirstCharacters } from './first-characters.ts'
 import { LoadedCharacter, refusedLine, type SlotParts } from './loaded-character.ts'
 import { SavedFieldSync } from './saved-field-sync.ts'
@@ -46,7 +46,7 @@ export interface CharacterParts extends Omit<SlotParts, 'definition' | 'warn'> {
 interface Edit {
   readonly slot: LoadedCharacter
   readonly before: Values
-  readonly tree: DraftTree
+  readonly draft: CharacterDraft
 }
 
 const REPLACED: CloseReason = {
@@ -266,23 +266,25 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     if (new Set(slots).size < slots.length) wrong('change got the same player twice.', 'Check that the players differ.')
     this.#parts.match.transaction.beforeWrite()
     if (this.#isEditing) wrong('change was called within change.', 'Pass all players to one call.')
-    const edits = slots.map(
-      (slot): Edit => ({ slot, before: slot.value, tree: new DraftTree('the character', slot.value) }),
-    )
-    const drafts = edits.map(({ tree }) => tree.root.proxy)
+    const { editor } = this.#parts.match.transaction
+    const edits = slots.map((slot): Edit => ({ slot, before: slot.value, draft: new CharacterDraft(slot, editor) }))
     this.#isEditing = true
     try {
-      const result = edit(...(drafts as never[]))
+      const result = edit(...edits.map(({ draft }) => draft.data as never))
       if (isThenable(result)) {
         result.then(undefined, () => {})
         wrong('the function of change is async.', 'Wait first, and then call change.')
       }
-      const changed = edits.map((one) => ({ slot: one.slot, data: this.#packEdit(one) }))
-      for (const { slot, data } of changed) this.#commitEdit(slot, data)
+      const changed = edits.map((one) => ({ ...one, data: this.#packEdit(one) }))
+      const savedFields = this.#parts.fields.map(({ name }) => name)
+      for (const { slot, draft, data } of changed) {
+        draft.end(data, savedFields)
+        this.#commitEdit(slot, data)
+      }
       return result
     } finally {
       this.#isEditing = false
-      for (const { tree } of edits) tree.endedRoots = drafts
+      for (const { draft } of edits) draft.fail()
     }
   }
 
@@ -292,14 +294,15 @@ export class RoomCharacters implements CharacterAccess, RoomFeature {
     this.fieldSync?.write(slot.player.seat)
   }
 
-  #packEdit({ slot, before, tree }: Edit): CharacterData {
-    const data: Record<string, unknown> = { ...tree.root.proxy }
+  #packEdit({ slot, before, draft }: Edit): CharacterData {
+    const data: Record<string, unknown> = { ...draft.data }
     // The function may have changed the entity, too.
     const now = this.#refreshed(slot).value
     const changed: SavedField[] = []
     for (const field of this.#parts.fields) {
       const { name, type } = field
-      if (contentOf(data[name]) === before[name] || equalPlain(data[name], before[name])) data[name] = now[name]
+      if ((draftOf(data[name])?.unchanged ?? data[name]) === before[name] || equalPlain(data[name], before[name]))
+        data[name] = now[name]
       else if (equalPlain(now[name], before[name]) || equalPlain(now[name], data[name])) changed.push(field)
       else
         wrong(

@@ -2,8 +2,9 @@
 import { NetError } from '@tickmesh/shared'
 import { equalPlain, isRecord } from '@tickmesh/shared/internal'
 import type { CharacterChange } from '../../room/api/character-edit-api.ts'
+import { nextVersion } from '../../room/drafts/frozen-versions.ts'
 import type { Values } from '../characters/character-data.ts'
-import { checkJson } from '../characters/character-format.ts'
+import { CHARACTER_FORMAT, LOADING_SLACK } from '../characters/character-format.ts'
 
 export type { CharacterChange }
 
@@ -27,8 +28,10 @@ export function checkedChanges(changes: readonly CharacterChange[]): CharacterCh
       'this is no list of changes.',
       "Give each a `path`, and `add`, `remove`, or `from` and `to`: [{ path: 'gold', add: 100 }].",
     )
-  for (const change of changes)
-    for (const value of Object.values(change)) if (value !== undefined) checkJson(value, [...pathOf(change)])
+  for (const change of changes) {
+    const name = `the change of ${pathOf(change).join('.')}`
+    nextVersion({ ...CHARACTER_FORMAT, name }, { ...change }, undefined, LOADING_SLACK)
+  }
   return JSON.parse(JSON.stringify(changes))
 }
 

@@ -1,7 +1,6 @@
 /** The data of an edit's delivery, and the outcome that its caller gets. */
 import { NetError, type NetErrorCode } from '@tickmesh/shared'
-import { cutText, isRecord, parseJson } from '@tickmesh/shared/internal'
-import { utf8Length } from '../../room/drafts/frozen-versions.ts'
+import { cutText, isRecord, parseJson, utf8Length } from '@tickmesh/shared/internal'
 import type { SettledDelivery } from '../../store/delivery-api.ts'
 import { MAX_BYTES } from '../characters/saved-fields.ts'
 import type { CharacterChange } from './admin-character-edits.ts'

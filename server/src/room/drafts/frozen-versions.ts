@@ -2,226 +2,309 @@
  * Makes and measures the versions of plain data. A version is frozen, and shares its unchanged parts with the one before.
  * Only the other parts are checked and measured.
  */
-import { type Container, contentOf, isContainer, nodeOf } from './draft-node.ts'
+import { NetError } from '@tickmesh/shared'
+import {
+  assertPlain,
+  getOwn,
+  isPlainKey,
+  MAX_PLAIN_DEPTH,
+  MAX_STRING_BYTES,
+  placeOf,
+  setOwn,
+  utf8Length,
+  wellFormed,
+} from '@tickmesh/shared/internal'
+import { type Container, isContainer, isPlainRecord, type Key, pathText } from './containers.ts'
+import type { DataFormat, Leaf, Measure } from './data-format.ts'
+import { Draft, draftOf, treeOf } from './draft.ts'
 
-export type Leaf = null | boolean | number | string
-
-/** What a kind of data may contain. */
-export interface DataFormat {
-  /** How deep arrays and objects can be nested, counting the outermost. */
-  readonly maxDepth: number
-  isObject(value: unknown): boolean
-  /** Return a string or a key as it is kept, or undefined to refuse it. */
-  text(text: string): string | undefined
-  key(key: string): string | undefined
-  /** Throws an error that says what is wrong with the data. It may look at all of it. */
-  refuse(data: object): never
+export interface Size {
+  readonly bytes: number
+  /** How many values it has, counting the outermost. */
+  readonly count: number
 }
 
-/** A size that is the sum of its parts. */
-export interface Measure {
-  leaf(value: Leaf): number
-  key(key: string): number
-  /** What an array or object with this many items takes itself. */
-  frame(count: number): number
-}
-
-/** For each object of a new version that is a copy of `before` with a few changes: those keys, and how many keys it had. */
-export type KnownChanges = Map<object, { readonly before: object; readonly keys: string[]; readonly count: number }>
-
-interface Making {
-  readonly format: DataFormat
-  readonly changes: KnownChanges | undefined
-}
-
-const REFUSED = Symbol('refused')
-const NONE: Container = Object.freeze(Object.create(null))
-
-/** Returns a frozen copy of `data`, which may contain drafts, or `before` if that is equal. Undefined properties are left out. It fills `changes` for `growth`. */
-export function nextVersion<Data extends object>(
-  format: DataFormat,
-  data: Data,
-  before?: Data,
-  changes?: KnownChanges,
-): Data {
-  try {
-    return frozenDraft({ format, changes }, data, before, format.maxDepth) as Data
-  } catch (error) {
-    // A draft that contains itself overflows the stack in mutative.
-    if (error === REFUSED || error instanceof RangeError) format.refuse(data)
-    throw error
-  }
-}
-
-function frozenDraft(making: Making, value: unknown, before: unknown, depth: number): unknown {
-  const keys = nodeOf(value)?.keysChangedFrom(before)
-  if (keys !== undefined && isContainer(before) && isContainer(value) && areOrdinary(making.format, keys, before))
-    return withChanges(making, value, keys, before, depth - 1)
-  return frozenPart(making, contentOf(value), before, depth)
-}
-
-/** Whether plain assignments can copy the object, and set these keys. */
-function areOrdinary(format: DataFormat, keys: PropertyKey[], before: Container): keys is string[] {
-  const isOrdinary = (key: PropertyKey) =>
-    typeof key === 'string' && (Object.hasOwn(before, key) || (!(key in before) && format.key(key) === key))
-  return !Object.hasOwn(before, '__proto__') && keys.every(isOrdinary)
-}
-
-/** Looks only at `keys`, so that a write to a large object, or into an item of a long array, costs one shallow copy. */
-function withChanges(making: Making, draft: Container, keys: string[], before: Container, depth: number): unknown {
-  const changed = keys.flatMap((key) => {
-    const [given, was] = [own(draft, key), own(before, key)]
-    const value = given === undefined ? undefined : frozenDraft(making, given, was, depth)
-    return value === was ? [] : { key, value }
-  })
-  if (changed.length === 0) return before
-  if (Array.isArray(before)) {
-    const items: unknown[] = [...before]
-    for (const { key, value } of changed) items[Number(key)] = value
-    return Object.freeze(items)
-  }
-  const oldKeys = Object.keys(before)
-  const after: Container = {}
-  for (const key of oldKeys) after[key] = before[key]
-  for (const { key, value } of changed) {
-    if (value === undefined) delete after[key]
-    else after[key] = value
-  }
-  making.changes?.set(after, { before, keys: changed.map(({ key }) => key), count: oldKeys.length })
-  return Object.freeze(after)
-}
-
-function frozenPart(making: Making, value: unknown, before: unknown, depth: number): unknown {
-  const { format } = making
-  if (value === before || value === null || typeof value === 'boolean') return value
-  if (typeof value === 'string') return format.text(value) ?? refuse()
-  if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : refuse()
-  if (depth === 0) throw REFUSED
-  if (Array.isArray(value)) return frozenArray(making, value, before, depth - 1)
-  return isContainer(value) && format.isObject(value) ? frozenObject(making, value, before, depth - 1) : refuse()
-}
-
-function frozenArray(making: Making, array: readonly unknown[], before: unknown, depth: number): unknown {
-  // This also finds holes, before a huge `length` is copied.
-  if (array.includes(undefined)) throw REFUSED
-  const old: unknown[] = Array.isArray(before) ? [...before] : []
-  const items = [...array]
-  for (let at = 0; at < items.length; at++) if (items[at] !== old[at]) items[at] = contentOf(items[at])
-  const { added, gone } = changedItems(old, items)
-  for (const [n, at] of added.entries()) items[at] = frozenPart(making, items[at], gone[n], depth)
-  const isSame = Array.isArray(before) && old.length === items.length && items.every((item, at) => item === old[at])
-  return isSame ? before : Object.freeze(items)
-}
-
-function frozenObject(making: Making, object: Container, before: unknown, depth: number): unknown {
-  const old = isRecord(before) ? before : NONE
-  const oldKeys = Object.keys(old)
-  const entries: [string, unknown][] = []
-  let isSame = old === before
-  for (const key of Object.keys(object)) {
-    const given = object[key]
-    if (given === undefined) continue
-    const was = own(old, key)
-    const value = given === was ? was : frozenDraft(making, given, was, depth)
-    isSame &&= value === was && key === oldKeys[entries.length]
-    entries.push([was === undefined ? (making.format.key(key) ?? refuse()) : key, value])
-  }
-  return isSame && entries.length === oldKeys.length ? old : Object.freeze(Object.fromEntries(entries))
-}
-
-/** Returns by how much a version is larger than the one before. Without `before`, that is its size. */
-export function growth(measure: Measure, after: unknown, before?: unknown, changes?: KnownChanges): number {
-  if (after === before) return 0
-  if (after === undefined) return -growth(measure, before)
-  if (!isContainer(after)) return measure.leaf(after as Leaf) - growth(measure, before)
-  if (before !== undefined && (!isContainer(before) || Array.isArray(before) !== Array.isArray(after)))
-    return growth(measure, after) - growth(measure, before)
-  return Array.isArray(after)
-    ? arrayGrowth(measure, after, Array.isArray(before) ? before : undefined)
-    : objectGrowth(measure, after, before, changes)
-}
-
-function arrayGrowth(measure: Measure, after: readonly unknown[], before: readonly unknown[] | undefined): number {
-  const { added, gone } = changedItems([...(before ?? [])], [...after])
-  let sum = measure.frame(after.length) - (before === undefined ? 0 : measure.frame(before.length))
-  for (const [n, at] of added.entries()) sum += growth(measure, after[at], gone[n])
-  for (const item of gone.slice(added.length)) sum -= growth(measure, item)
-  return sum
-}
-
-function objectGrowth(
-  measure: Measure,
-  after: Container,
-  before: Container | undefined,
-  changes?: KnownChanges,
-): number {
-  const known = changes?.get(after)
-  if (known !== undefined && known.before === before) {
-    let [sum, count] = [0, known.count]
-    for (const key of known.keys) {
-      const [now, was] = [own(after, key), own(before, key)]
-      const added = Number(now !== undefined) - Number(was !== undefined)
-      sum += growth(measure, now, was, changes) + added * measure.key(key)
-      count += added
-    }
-    return sum + measure.frame(count) - measure.frame(known.count)
-  }
-  const old = before ?? NONE
-  const [keys, oldKeys] = [Object.keys(after), Object.keys(old)]
-  let sum = measure.frame(keys.length) - (before === undefined ? 0 : measure.frame(oldKeys.length))
-  for (const key of keys) {
-    const was = own(old, key)
-    sum += growth(measure, after[key], was, changes) + (was === undefined ? measure.key(key) : 0)
-  }
-  for (const key of oldKeys) if (!Object.hasOwn(after, key)) sum -= measure.key(key) + growth(measure, old[key])
-  return sum
+export interface Version<Value = Readonly<Record<string, unknown>>> extends Size {
+  readonly value: Value
 }
 
 /**
- * The places of the items that only `after` has, and the items that only `before` has. A moved object is in neither. Pass
- * copies of frozen arrays, which are slow to read.
+ * Returns a frozen copy of `data`, which may contain drafts, or `before` if that is equal. Undefined properties are left
+ * out. The caller checks the size, and can then name the exact one. This gives up once it has seen `slack` times a limit.
  */
-function changedItems(before: readonly unknown[], after: readonly unknown[]): { added: number[]; gone: unknown[] } {
-  const added: number[] = []
-  const gone: unknown[] = []
-  let from = 0
-  for (let at = 0; at < after.length; at++) {
-    // Steps over one removed or inserted item, so that the rest of the array stays in line.
-    if (after[at] !== before[from] && after[at] === before[from + 1]) gone.push(before[from++])
-    if (after[at] !== before[from]) {
-      added.push(at)
-      if (from === before.length || after[at + 1] === before[from]) continue
-      gone.push(before[from])
+export function nextVersion<Value>(
+  format: DataFormat,
+  data: object,
+  before?: Version<Value>,
+  slack = 2,
+): Version<Value> {
+  const maker = new VersionMaker(format, slack)
+  const value = maker.part(data, before?.value, 0) as Value
+  if (before !== undefined && value === before.value) return before
+  return { value, bytes: (before?.bytes ?? 0) + maker.bytes, count: (before?.count ?? 0) + maker.count }
+}
+
+const NONE: Container = Object.freeze({})
+
+class VersionMaker {
+  /** By how much the new version is larger than the one before. */
+  bytes = 0
+  count = 0
+  readonly #format: DataFormat
+  readonly #measure: Measure
+  /** How much more the new version may have. Only the parts that are looked at count, so the work is bounded, too. */
+  #bytesLeft: number
+  #valuesLeft: number
+  /** By depth: the key that is being read, and the container that has it. */
+  readonly #path: Key[] = []
+  readonly #containers: object[] = []
+
+  constructor(format: DataFormat, slack: number) {
+    this.#format = format
+    this.#measure = format.measure
+    this.#bytesLeft = slack * format.maxBytes
+    this.#valuesLeft = slack * format.maxValues
+  }
+
+  /** Returns the version of `given`, which replaces `was`. */
+  part(given: unknown, was: unknown, depth: number): unknown {
+    if (!isContainer(given)) return this.#leaf(given, was, depth)
+    const draft = draftOf(given)
+    const content = draft?.content ?? given
+    const unchanged = draft?.unchanged
+    if (content === was || (unchanged !== undefined && unchanged === was)) return was
+    if (draft && unchanged && treeOf(draft).format === this.#format && this.#addMoved(unchanged, depth)) {
+      this.#subtract(was)
+      return unchanged
     }
-    from++
+    const isArray = Array.isArray(content)
+    if (draft === undefined && !isArray && !isPlainRecord(content)) this.#refuseValue(content, depth)
+    this.#containers[depth] = content
+    if (depth === MAX_PLAIN_DEPTH) this.#refuseDepth(depth)
+    const old = isContainer(was) && Array.isArray(was) === isArray ? was : undefined
+    if (old === undefined) this.#subtract(was)
+    if (isArray) return this.#array(content, old as unknown[] | undefined, depth)
+    const replaced = old !== undefined && draft?.base === old ? draft.replaced : undefined
+    return this.#object(content, old, replaced instanceof Map ? replaced : undefined, depth)
   }
-  while (from < before.length) gone.push(before[from++])
-  // No object is in a version twice.
-  const lost = new Set<unknown>(gone.filter(isContainer))
-  return {
-    added: added.filter((at) => !lost.delete(after[at])),
-    gone: gone.filter((item) => !isContainer(item) || lost.has(item)),
+
+  #leaf(given: unknown, was: unknown, depth: number): Leaf {
+    let leaf = given as Leaf
+    if (typeof given === 'string') leaf = this.#text(given, depth)
+    else if (typeof given === 'number' && Number.isFinite(given)) leaf = given + 0
+    else if (given !== null && typeof given !== 'boolean') this.#refuseValue(given, depth)
+    this.#add(this.#measure.leaf(leaf), 1, depth)
+    this.#subtract(was)
+    return leaf
+  }
+
+  #text(text: string, depth: number): string {
+    if (this.#format.isSent) return isTooLong(text) ? this.#refuseLong('string', depth) : wellFormed(text)
+    if (text.length > this.#bytesLeft) this.#add(text.length, 0, depth)
+    return text
+  }
+
+  #array(given: readonly unknown[], was: readonly unknown[] | undefined, depth: number): unknown {
+    const { length } = given
+    // Each further item takes a byte at least. So a huge array is refused before it is copied.
+    const added = length - (was?.length ?? 0)
+    if (added > Math.min(this.#bytesLeft, this.#valuesLeft)) this.#add(added, added, depth)
+    // The items that have no successor yet. A frozen array is slow to read.
+    const old = was === undefined ? [] : [...was]
+    const items = old.slice(0, length)
+    const changed: number[] = []
+    for (let at = 0; at < length; at++) {
+      const item = given[at]
+      const known = item instanceof Draft ? item.unchanged : item
+      if (known !== undefined && known === old[at]) old[at] = undefined
+      else changed.push(at)
+    }
+    const earlier = changed.map((at) => takeBaseOf(given[at], old))
+    let isSame = was !== undefined && added === 0
+    for (let n = 0; n < changed.length; n++) {
+      const at = changed[n] as number
+      this.#path[depth] = at
+      const item = this.part(given[at], earlier[n] ?? take(old, at), depth + 1)
+      isSame &&= item === items[at]
+      items[at] = item
+    }
+    for (let at = 0; at < old.length; at++) if (old[at] !== undefined) this.#subtract(old[at])
+    this.#reframe(length, was?.length, depth)
+    return isSame ? was : Object.freeze(items)
+  }
+
+  /** `replaced` has all keys in which `given` may differ from `was`. */
+  #object(given: Container, was: Container | undefined, replaced: Map<Key, unknown> | undefined, depth: number) {
+    const old = was ?? NONE
+    const object: Container = {}
+    let [count, oldCount] = [0, 0]
+    let isSame = was !== undefined
+    for (const key of Object.keys(given)) {
+      let item = given[key]
+      if (item === undefined) continue
+      const before = getOwn(old, key)
+      if (before === undefined || before !== (item instanceof Draft ? item.unchanged : item)) {
+        this.#path[depth] = key
+        if (before === undefined) this.#addKey(key, depth + 1)
+        item = this.part(item, before, depth + 1)
+        isSame &&= item === before
+      } else item = before
+      setOwn(object, key, item)
+      count++
+      if (before !== undefined) oldCount++
+    }
+    for (const key of (replaced?.keys() ?? Object.keys(old)) as Iterable<string>) {
+      if (Object.hasOwn(object, key) || !Object.hasOwn(old, key)) continue
+      this.bytes -= this.#measure.key(key)
+      this.#subtract(old[key])
+      oldCount++
+    }
+    this.#reframe(count, was && oldCount, depth)
+    return isSame && count === oldCount && hasSameOrder(object, old) ? old : Object.freeze(object)
+  }
+
+  #addKey(key: string, depth: number): void {
+    if (this.#format.isSent && !isPlainKey(key)) this.#refuseLong('key', depth)
+    this.#add(key.length > this.#bytesLeft ? key.length : this.#measure.key(key), 0, depth)
+  }
+
+  #reframe(count: number, oldCount: number | undefined, depth: number): void {
+    if (oldCount === undefined) this.#add(this.#measure.frame(count), 1, depth)
+    else this.bytes += this.#measure.frame(count) - this.#measure.frame(oldCount)
+  }
+
+  /** Returns false if the part is too deep for its new place. */
+  #addMoved(part: Container, depth: number): boolean {
+    const size = { bytes: 0, count: 0 }
+    if (depth + addSize(this.#measure, part, size, 1) > MAX_PLAIN_DEPTH) return false
+    this.#add(size.bytes, size.count, depth)
+    return true
+  }
+
+  #subtract(was: unknown): void {
+    if (was !== undefined) addSize(this.#measure, was, this, -1)
+  }
+
+  #add(bytes: number, count: number, depth: number): void {
+    this.bytes += bytes
+    this.count += count
+    this.#bytesLeft -= bytes
+    this.#valuesLeft -= count
+    if (this.#bytesLeft >= 0 && this.#valuesLeft >= 0) return
+    this.#refuseCycle(depth - 1)
+    const { name, maxBytes, maxValues } = this.#format
+    const limit = this.#valuesLeft < 0 ? `has more than ${maxValues} values` : `takes more than ${maxBytes} bytes`
+    throw this.#format.tooLarge(`${name} ${limit}, and far exceeds that at ${this.#pathTo(depth)}.`)
+  }
+
+  #refuseValue(value: unknown, depth: number): never {
+    const { name } = this.#format
+    const what = depth === 0 ? name : `${name} is not plain data: ${placeOf(this.#path.slice(0, depth))}`
+    assertPlain(value, what)
+    throw new NetError('BAD_ARGUMENT', `${what} is a special object.`, 'Use a plain object.')
+  }
+
+  #refuseLong(what: 'string' | 'key', depth: number): never {
+    const problem = `${this.#pathTo(depth)} is a ${what} of more than ${MAX_STRING_BYTES} bytes.`
+    throw new NetError('BAD_ARGUMENT', problem, 'Shorten it, or split it into several.')
+  }
+
+  #refuseDepth(depth: number): never {
+    this.#refuseCycle(depth)
+    const problem = `${this.#pathTo(depth)} is nested more than ${MAX_PLAIN_DEPTH} levels deep.`
+    throw new NetError('BAD_ARGUMENT', problem, 'Keep a chain, such as earlier positions, in an array.')
+  }
+
+  #refuseCycle(depth: number): void {
+    for (let inner = 1; inner <= depth; inner++) {
+      const outer = this.#containers.indexOf(this.#containers[inner] as object)
+      if (outer < inner) throw inTwoPlaces(this.#pathTo(outer), this.#pathTo(inner))
+    }
+  }
+
+  #pathTo(depth: number): string {
+    return pathText(this.#format.name, this.#path.slice(0, depth))
   }
 }
 
-/** How many bytes a string takes in UTF-8. */
-export function utf8Length(text: string): number {
-  let bytes = text.length
-  for (let at = 0; at < text.length; at++) {
-    const unit = text.charCodeAt(at)
-    if (unit >= 0x80) bytes += unit < 0x800 || (unit >= 0xd800 && unit < 0xe000) ? 1 : 2
+export function isTooLong(text: string): boolean {
+  // A UTF-16 unit takes one to three bytes.
+  return 3 * text.length > MAX_STRING_BYTES && (text.length > MAX_STRING_BYTES || utf8Length(text) > MAX_STRING_BYTES)
+}
+
+function take(items: unknown[], at: number): unknown {
+  if (at >= items.length) return undefined
+  const item = items[at]
+  items[at] = undefined
+  return item
+}
+
+/** Finds the last version of an item that has only changed its index, so that it is not measured again. */
+function takeBaseOf(item: unknown, old: unknown[]): unknown {
+  const draft = draftOf(item)
+  if (draft?.base === undefined || typeof draft.key !== 'number') return undefined
+  return old[draft.key] === draft.base ? take(old, draft.key) : undefined
+}
+
+function hasSameOrder(a: Container, b: Container): boolean {
+  const keys = Object.keys(b)
+  return Object.keys(a).every((key, at) => key === keys[at])
+}
+
+/** Adds the size of a part of a version to `size`, or subtracts it. Returns how many levels the part has. */
+function addSize(measure: Measure, part: unknown, size: { bytes: number; count: number }, sign: 1 | -1): number {
+  size.count += sign
+  if (!isContainer(part)) {
+    size.bytes += sign * measure.leaf(part as Leaf)
+    return 0
   }
-  return bytes
+  const items: unknown[] = Array.isArray(part) ? part : Object.values(part)
+  if (!Array.isArray(part)) for (const key of Object.keys(part)) size.bytes += sign * measure.key(key)
+  size.bytes += sign * measure.frame(items.length)
+  let levels = 0
+  for (const item of items) levels = Math.max(levels, addSize(measure, item, size, sign))
+  return levels + 1
 }
 
-function isRecord(value: unknown): value is Container {
-  return isContainer(value) && !Array.isArray(value)
+/** The path of the innermost array or object that has most of a version, or else of its largest property. */
+export function largestPart({ measure }: DataFormat, version: Version<object>, by: keyof Size): [Key[], number] {
+  const path: Key[] = []
+  let [value, amount]: [unknown, number] = [version.value, 0]
+  while (isContainer(value)) {
+    const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(value)
+    const sizes = entries.map(([key, part]) => {
+      const size = { bytes: typeof key === 'string' ? measure.key(key) : 0, count: 0 }
+      addSize(measure, part, size, 1)
+      return size[by]
+    })
+    const largest = sizes.reduce((max, size) => Math.max(max, size), 0)
+    const [key, part] = entries[sizes.indexOf(largest)] ?? []
+    if (key === undefined || (path.length > 0 && (largest <= version[by] / 2 || !isContainer(part)))) break
+    path.push(key)
+    value = part
+    amount = largest
+  }
+  return [path, amount]
 }
 
-function own(object: Container, key: string): unknown {
-  return Object.hasOwn(object, key) ? object[key] : undefined
+export function inTwoPlaces(first: string, second: string): NetError {
+  return new NetError(
+    'BAD_ARGUMENT',
+    `${first} and ${second} are the same object, but an object can be in only one place.`,
+    'Keep its index or id in one of them, or a copy: `structuredClone(value)`. Instead of `fill({})`, write `Array.from({ length }, () => ({}))`.',
+  )
 }
 
-function refuse(): never {
-  throw REFUSED
+/** For data within the limits that has no drafts. A frozen object may be in several places, because no write can tell. */
+export function assertTree(name: string, data: object): void {
+  const seen = new Map<object, Key[]>()
+  const visit = (value: unknown, path: Key[]): void => {
+    if (!isContainer(value)) return
+    const first = seen.get(value)
+    if (first !== undefined) throw inTwoPlaces(pathText(name, first), pathText(name, path))
+    if (!Object.isFrozen(value)) seen.set(value, path)
+    for (const [key, part] of Array.isArray(value) ? value.entries() : Object.entries(value))
+      if (isContainer(part)) visit(part, [...path, key])
+  }
+  visit(data, [])
 }

@@ -3,7 +3,8 @@
  * it. So the global function gets a wrapper. It acts only after a refusal, and only on a value that contains our proxies.
  */
 import { isObject } from '@tickmesh/shared/internal'
-import { isContainer, isNodeProxy } from './draft-node.ts'
+import { isContainer } from './containers.ts'
+import { DRAFT } from './draft.ts'
 
 type Clone = (value: unknown, ...options: unknown[]) => unknown
 
@@ -19,7 +20,7 @@ export function letStructuredCloneCopyDrafts(): void {
       const [value, ...options] = args
       const copies = new Map<object, object>()
       const plain = withoutProxies(value, copies)
-      if (![...copies.keys()].some(isNodeProxy)) throw error
+      if (![...copies.keys()].some((part) => DRAFT in part)) throw error
       return clone(plain, ...options)
     }
   }

@@ -1,13 +1,13 @@
 /** The attributes of a room or a player: their committed values, the rules' draft of them, and the values that clients know. */
 import { NetError } from '@tickmesh/shared'
 import { isObject, type PlainObject } from '@tickmesh/shared/internal'
+import type { DataFormat } from '../drafts/data-format.ts'
 import { PlainState } from '../drafts/plain-state.ts'
 import {
+  ATTRIBUTE_FORMATS,
   type AttributeOwner,
   type AttributeVersion,
   checkedAttributes,
-  fullness,
-  isNearlyFull,
   measuredAttributes,
 } from './attribute-limits.ts'
 import { assertDeclared } from './declared-attributes.ts'
@@ -20,14 +20,18 @@ export class AttributeSet {
   known: Readonly<PlainObject>
   /** Runs before each write of the rules, and may refuse it. */
   beforeWrite: (() => void) | undefined = undefined
-  readonly owner: AttributeOwner
+  isLeaving: (() => boolean) | undefined = undefined
+  readonly format: DataFormat
+  readonly #owner: AttributeOwner
   readonly #state: PlainState<AttributeVersion>
 
   constructor(initial: Values, owner: AttributeOwner, transaction: Transaction) {
-    this.owner = owner
+    this.#owner = owner
+    this.format = ATTRIBUTE_FORMATS[owner]
     this.#state = new PlainState(measuredAttributes(owner, initial), {
-      name: `${owner}.attributes`,
+      format: this.format,
       transaction,
+      isLeaving: () => this.isLeaving?.() === true,
       enter: () => {
         this.beforeWrite?.()
         transaction.beforeWrite()
@@ -56,12 +60,9 @@ export class AttributeSet {
     return this.now !== this.known
   }
 
-  get isNearlyFull(): boolean {
-    return isNearlyFull(this.owner, this.#state.committed)
-  }
-
-  get fullness(): string {
-    return fullness(this.owner, this.#state.committed)
+  /** `now`, with its size. */
+  get version(): AttributeVersion {
+    return this.#state.committed
   }
 
   /** Merges `patch`, where undefined removes a property. Throws BAD_ARGUMENT if it is undeclared, not plain, or too large. */
@@ -73,7 +74,7 @@ export class AttributeSet {
 
   /** Continues with the attributes that clients already got from another shard. */
   adopt(known: Values): void {
-    this.#state.replace(measuredAttributes(this.owner, known))
+    this.#state.replace(measuredAttributes(this.#owner, known))
     this.known = this.now
   }
 }

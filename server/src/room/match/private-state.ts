@@ -19,7 +19,7 @@ import { functionsOf } from '../api/check-rules.ts'
 import { PlainState } from '../drafts/plain-state.ts'
 import type { ResumeContext, RoomState, StateNote, StateOwner, Version } from '../state/replicated-state-api.ts'
 import type { AttributeVersion } from './attribute-limits.ts'
-import { checkedState } from './state-limits.ts'
+import { checkedState, firstState, STATE_FORMAT } from './state-limits.ts'
 import { migratedState, type StateSchema, schemaOf } from './state-migration.ts'
 import type { Transaction } from './transaction.ts'
 
@@ -100,6 +100,7 @@ function afterPackedPatch(before: Values, bytes: Uint8Array): Values | undefined
 
 export class PrivateState implements StateOwner {
   readonly state = PRIVATE_STATE
+  readonly format = STATE_FORMAT
   readonly definition: StateDefinition
   /** Runs before each write of the rules. */
   beforeWrite: (() => void) | undefined = undefined
@@ -114,8 +115,8 @@ export class PrivateState implements StateOwner {
   constructor(definition: StateDefinition, transaction: Transaction) {
     const initial = definition.initial()
     this.definition = definition
-    this.#drafts = new PlainState<AttributeVersion>(checkedState(initial), {
-      name: 'room.state',
+    this.#drafts = new PlainState<AttributeVersion>(firstState(initial), {
+      format: STATE_FORMAT,
       transaction,
       showsOnlyResults: true,
       enter: () => {
@@ -136,6 +137,11 @@ export class PrivateState implements StateOwner {
   /** Like `now`, with the changes of the open call, once its transaction has run `finish`. */
   get current(): object {
     return this.#drafts.current
+  }
+
+  /** `now`, with its size. */
+  get version(): AttributeVersion {
+    return this.#drafts.committed
   }
 
   /** What the rules read and change. The functions of `interest` read it for each viewer and entity, so they get no proxy. */

@@ -1,49 +1,35 @@
 /** What a room's private state and its views may contain, and how large they may be. */
 import { NetError } from '@tickmesh/shared'
-import {
-  assertPlain,
-  isObject,
-  isPlainKey,
-  MAX_PLAIN_DEPTH,
-  MAX_STRING_BYTES,
-  type PlainObject,
-  setOwn,
-  wellFormed,
-} from '@tickmesh/shared/internal'
-import { isContainer } from '../drafts/draft-node.ts'
-import type { Leaf } from '../drafts/frozen-versions.ts'
-import { type AttributeVersion, isTooLong, measured, PACKED_BYTES, plainFormat } from './attribute-limits.ts'
+import { isObject, isPlainKey, MAX_PLAIN_DEPTH, type PlainObject, setOwn, wellFormed } from '@tickmesh/shared/internal'
+import { isContainer } from '../drafts/containers.ts'
+import type { Leaf } from '../drafts/data-format.ts'
+import { assertTree, isTooLong } from '../drafts/frozen-versions.ts'
+import { type AttributeVersion, checkedVersion, PACKED_BYTES, sentFormat } from './attribute-limits.ts'
 
 /** The whole state must fit into one note of a keyframe, and a whole view into one message. */
 const MAX_STATE_BYTES = 262_144
 const MAX_VIEW_BYTES = 131_072
 const MAX_VALUES = 30_000
 const SHORTEN = 'Shorten it, such as a chat to its newest lines.'
-const VIEW_NAME = 'the result of `view`'
 
-const STATE = plainFormat((data) => refuse(data, 'room.state'))
-
-function refuse(data: unknown, name: string): never {
-  assertPlain(data, name, { maxValues: MAX_VALUES, maxStringBytes: MAX_STRING_BYTES, shorten: SHORTEN })
-  throw new NetError('BAD_ARGUMENT', `${name} is not plain data.`, 'Use no getters or proxies in it.')
-}
-
-function checkSize(name: string, { bytes, count }: Omit<AttributeVersion, 'value'>, maxBytes: number): void {
-  if (count > MAX_VALUES) throw new NetError('BAD_ARGUMENT', `${name} has more than ${MAX_VALUES} values.`, SHORTEN)
-  if (bytes > maxBytes)
-    throw new NetError('BAD_ARGUMENT', `${name} takes ${bytes} bytes, but at most ${maxBytes} are allowed.`, SHORTEN)
-}
+export const STATE_FORMAT = sentFormat('room.state', MAX_STATE_BYTES, MAX_VALUES, SHORTEN)
+const VIEW_FORMAT = sentFormat('the result of `view`', MAX_VIEW_BYTES, MAX_VALUES, SHORTEN)
 
 function checkIsObject(data: unknown, name: string): asserts data is object {
   if (!isObject(data))
     throw new NetError('BAD_ARGUMENT', `${name} is not a plain object.`, 'Return an object such as `{ hand: [] }`.')
 }
 
-/** Throws BAD_ARGUMENT if `data` is no plain object, or too large. */
-export function checkedState(data: unknown, before?: AttributeVersion): AttributeVersion {
-  checkIsObject(data, 'room.state')
-  const version = measured(STATE, data, before)
-  checkSize('room.state', version, MAX_STATE_BYTES)
+/** Throws BAD_ARGUMENT if `data` is not plain, or too large. */
+export function checkedState(data: object, before?: AttributeVersion): AttributeVersion {
+  return checkedVersion(STATE_FORMAT, data, before)
+}
+
+/** Like `checkedState`, for the result of `initial` or of the migrations. */
+export function firstState(data: unknown): AttributeVersion {
+  checkIsObject(data, STATE_FORMAT.name)
+  const version = checkedState(data)
+  assertTree(STATE_FORMAT.name, data)
   return version
 }
 
@@ -61,14 +47,13 @@ const REFUSED = Symbol('refused')
 
 /** Returns what a view function has returned, as data that never changes. Throws BAD_ARGUMENT like `checkedState`. */
 export function checkedView(data: unknown): Readonly<PlainObject> {
-  checkIsObject(data, VIEW_NAME)
+  checkIsObject(data, VIEW_FORMAT.name)
   try {
-    const view = partOf(data, MAX_PLAIN_DEPTH)
-    checkSize(VIEW_NAME, view, MAX_VIEW_BYTES)
-    return view.value as PlainObject
+    return partOf(data, MAX_PLAIN_DEPTH).value as PlainObject
   } catch (error) {
-    if (error === REFUSED) refuse(data, VIEW_NAME)
-    throw error
+    if (error !== REFUSED) throw error
+    // This is slower, but its error says what is wrong, and where.
+    return checkedVersion(VIEW_FORMAT, data).value
   }
 }
 
@@ -81,6 +66,7 @@ function partOf(data: object, depth: number): Part {
   const add = (given: unknown): unknown => {
     const value = isContainer(given) ? addInner(part, partOf(given, depth - 1)) : addLeaf(part, given)
     isConstant &&= Object.is(value, given)
+    if (part.count > MAX_VALUES || part.bytes > MAX_VIEW_BYTES) throw REFUSED
     return value
   }
   let copy: unknown
@@ -102,6 +88,7 @@ function partOf(data: object, depth: number): Part {
     part.bytes += PACKED_BYTES.frame(entries.length)
     copy = object
   }
+  if (part.bytes > MAX_VIEW_BYTES) throw REFUSED
   if (isConstant) checkedParts.set(data, part)
   else part.value = copy
   return part
@@ -111,7 +98,6 @@ function addInner(part: Part, inner: Part): unknown {
   part.bytes += inner.bytes
   part.count += inner.count
   part.height = Math.max(part.height, inner.height + 1)
-  if (part.count > MAX_VALUES) throw REFUSED
   return inner.value
 }
 

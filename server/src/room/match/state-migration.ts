@@ -12,7 +12,7 @@ import {
   UpgradeRefusal,
 } from '@tickmesh/shared/internal'
 import type { AttributeVersion } from './attribute-limits.ts'
-import { checkedState } from './state-limits.ts'
+import { firstState } from './state-limits.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -62,5 +62,5 @@ export function migratedState(stored: Values, from: StateSchema, definition: Sta
         `"${name}" of its state is of type ${now}, but in \`initial\` of type ${wanted}. ${remedy}`,
       )
   }
-  return checkSet('the conversion of its state', () => checkedState(next))
+  return checkSet('the conversion of its state', () => firstState(next))
 }

@@ -4,6 +4,7 @@
  */
 import { NetError } from '@tickmesh/shared'
 import { phase, type World } from '@tickmesh/shared/internal'
+import { Editor } from '../drafts/editor.ts'
 import { WorldUndoLog } from './world-undo-log.ts'
 
 type Action = () => void
@@ -22,6 +23,7 @@ interface Listeners {
 export class Transaction {
   readonly listeners: Listeners = {}
   readonly world: WorldUndoLog
+  readonly editor: Editor = new Editor(this)
   /** Each write sets this. A call clears it, to learn whether it has written. It starts as true, so `onFirstWrite` fires only within rules. */
   hasWritten = true
   /** Numbers the transactions, so that a part can record in which one it has changed. */
@@ -131,6 +133,13 @@ export class Transaction {
     if (this.#held.length > 0) this.#end(this.#held.splice(0))
   }
 
+  /** Like `commit`, for a call of the rules. Only they can have written to an object that they had assigned earlier. */
+  commitCall(): void {
+    this.finish()
+    if (this.#depth === 1) this.editor.assigned.refuseChanged()
+    this.commit()
+  }
+
   rollBack(): void {
     const at = 3 * --this.#depth
     const [undos = 0, held = 0, world = 0] = this.#starts.slice(at)
@@ -138,6 +147,8 @@ export class Transaction {
     this.#flushers.length = 0
     this.#held.length = held
     this.#end([() => this.world.undoTo(world), ...this.#undos.splice(undos).reverse()])
+    // What this call has written to the rules' own objects must not fail the next one.
+    if (this.#depth === 0) this.editor.assigned.forgetChanged()
   }
 
   #end(actions: readonly Action[]): void {

@@ -71,6 +71,7 @@ export class PlayerFacade implements Player {
     this.identity = parts.who.identity
     this.isBot = parts.who.isBot === true
     parts.attributes.beforeWrite = () => PlayerFacade.checkPresence(this, 'a write to player.attributes')
+    parts.attributes.isLeaving = () => this.hasLeft
     Object.defineProperties(this, GETTERS)
   }
 

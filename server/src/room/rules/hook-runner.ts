@@ -106,7 +106,7 @@ export class HookRunner {
     this.player = player
     try {
       const result = this.checked(run(), options)
-      transaction.commit()
+      transaction.commitCall()
       transaction.hasWritten ||= hasWritten
       return result
     } catch (error) {

@@ -1,9 +1,15 @@
 /** Finds mistakes in a game's server code, such as limits that it reaches, and logs each of them once in a room. */
 import { type CompiledGame, FULL_TEXTS } from '@tickmesh/shared/internal'
-import type { AttributeSet } from '../match/attribute-set.ts'
+import type { DataFormat } from '../drafts/data-format.ts'
+import { type AttributeVersion, fullness, nearLimit } from '../match/attribute-limits.ts'
 import type { Match } from '../match/match.ts'
 import type { RoomOptions } from '../match/room-options.ts'
 import type { ServerPlayer } from '../players/player.ts'
+
+interface LimitedData {
+  readonly format: DataFormat
+  readonly version: AttributeVersion
+}
 
 export class RulesDiagnostics {
   private readonly options: RoomOptions
@@ -19,12 +25,13 @@ export class RulesDiagnostics {
       }
   }
 
-  endTick({ sim, attributes }: Match, players: readonly ServerPlayer[]): void {
+  endTick({ sim, attributes }: Match, players: readonly ServerPlayer[], state?: LimitedData): void {
     if (sim.world.misused !== undefined) this.warnOfWrite(sim.world)
-    if (attributes.isNearlyFull) this.warnOfSize(attributes)
+    this.checkSize(attributes, 'attributes-nearly-full')
+    if (state !== undefined) this.checkSize(state, 'state-nearly-full')
     for (let i = 0; i < players.length; i++) {
       const player = players[i]
-      if (player?.attributes.isNearlyFull === true) this.warnOfSize(player.attributes)
+      if (player !== undefined) this.checkSize(player.attributes, 'attributes-nearly-full')
     }
   }
 
@@ -39,13 +46,13 @@ export class RulesDiagnostics {
     )
   }
 
-  private warnOfSize(set: AttributeSet): void {
-    const { owner } = set
-    if (this.logged.has(owner)) return
+  private checkSize({ format, version }: LimitedData, event: string): void {
+    const limit = nearLimit(format, version)
+    if (limit === undefined || this.logged.has(format.name)) return
     this.warn(
-      owner,
-      'attributes-nearly-full',
-      `${owner}.attributes are nearly full: ${set.fullness} A call that exceeds the limit fails. Shorten it, such as a chat to its newest lines.`,
+      format.name,
+      event,
+      `${format.name} is nearly full: ${fullness(format, version, limit)} A call that exceeds the limit fails. Shorten it, such as a chat to its newest lines.`,
     )
   }
 

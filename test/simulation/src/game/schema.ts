@@ -50,6 +50,7 @@ export interface SimState {
   readonly recent: number[]
   readonly players: Record<string, Confider>
   readonly lines: { readonly team: number; readonly secret: number }[]
+  readonly dropped: Record<string, SimState['lines'][number]>
 }
 
 export interface SimView extends Pick<SimState, 'presses' | 'loot' | 'recent'> {

@@ -9,6 +9,7 @@ const PLACES: Readonly<Record<string, string>> = { 'effect-failed': 'rules.effec
 const WARNINGS: Readonly<Record<string, { readonly code: string }>> = {
   'hidden-event': { code: 'HIDDEN_EVENT' },
   'attributes-nearly-full': { code: 'LIMIT_REACHED' },
+  'state-nearly-full': { code: 'LIMIT_REACHED' },
   'team-not-shared': { code: 'IGNORED_VALUE' },
 }
 

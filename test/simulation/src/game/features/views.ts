@@ -14,6 +14,9 @@ import { indexOf, upTo } from './core.ts'
 
 const CONFIDE_MS = { usual: 1_500, calm: 6_000 }
 
+/** By team: the key to which its oldest line moves. */
+const ODD_KEYS = ['__proto__', 'constructor', '\ud83d']
+
 function view({ presses, recent, players, lines, loot }: Readonly<SimState>, player: Viewer | undefined): SimView {
   const me = player && players[player.id]
   const chat = lines.filter(({ team }) => team === me?.team).map(({ team, secret }) => ({ team, text: `${secret}` }))
@@ -21,7 +24,7 @@ function view({ presses, recent, players, lines, loot }: Readonly<SimState>, pla
 }
 
 const table = defineState<SimState, SimView>({
-  initial: () => ({ presses: 0, recent: [], players: {}, lines: [], loot: 0 }),
+  initial: () => ({ presses: 0, recent: [], players: {}, lines: [], dropped: {}, loot: 0 }),
   view,
 })
 
@@ -53,6 +56,9 @@ export const views: MakeFeature = (stage) => {
       onTick({ id, state, attributes }) {
         for (const problem of differs('the state', [state.presses, state.loot], [attributes.presses, 0]))
           stage.accuse('state is unlike the attributes', `${id}: ${problem}`)
+        for (const [key, { team }] of Object.entries(state.dropped))
+          for (const problem of differs('the key of a dropped line', key, ODD_KEYS[team % ODD_KEYS.length]))
+            stage.accuse('state is unlike the attributes', `${id}: ${problem}`)
       },
       commands: {
         pressed({ state }) {
@@ -60,7 +66,7 @@ export const views: MakeFeature = (stage) => {
         },
       },
       messages: {
-        confide({ state: { players, lines }, players: seated }, player, { number }) {
+        confide({ state: { players, lines, dropped }, players: seated }, player, { number }) {
           const index = indexOf(player)
           const secret = stage.twin.secret(number, index)
           if (secret === undefined) return
@@ -71,7 +77,9 @@ export const views: MakeFeature = (stage) => {
           me.note = secret
           lines.push({ team: me.team, secret })
           const isOurs = ({ team }: { readonly team: number }) => team === me.team
-          if (lines.filter(isOurs).length > KEPT) lines.splice(lines.findIndex(isOurs), 1)
+          if (lines.filter(isOurs).length <= KEPT) return
+          const [oldest] = lines.splice(lines.findIndex(isOurs), 1)
+          if (oldest !== undefined) dropped[ODD_KEYS[me.team % ODD_KEYS.length] ?? ''] = oldest
         },
       },
     }),
