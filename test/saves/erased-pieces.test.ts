@@ -11,10 +11,15 @@ it("a world whose earlier pieces have an erased account's seat is saved as a new
     done({ ok: true, result: name === 'save' ? answers.shift() : null })
   }
   let ids = 0
-  const sender = new SaveSender({ database: { ask }, mayAct: () => true, drawId: () => `${++ids}` })
+  const sender = new SaveSender({ database: { ask }, nowMs: () => 0, mayAct: () => true, drawId: () => `${++ids}` })
   const outcomes = []
   function save(seats) {
-    const content = { version: 2, data: '', bytes: new Uint8Array(1_000).fill(seats.length), seats }
+    const content = {
+      version: 2,
+      data: '',
+      bytes: new Uint8Array(1_000).fill(seats.length),
+      people: { seats, kicks: [] },
+    }
     sender.send({ rows: [{ key: 'room:town:main', content }] }, false, (outcome) => outcomes.push(outcome))
   }
   save([{ who: { id: 'player', identity: { id: 'ann' } } }])

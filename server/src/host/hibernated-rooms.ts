@@ -35,7 +35,10 @@ export class HibernatedRooms {
     this.#options = options
     // The replay of a crash must change no world.
     if (options.crashReplay === undefined)
-      this.#waker = options.saves?.wakeWorlds({ places: () => this.#places, open: (game, id) => this.#wake(game, id) })
+      this.#waker = options.saves?.worlds.wakeForTimers({
+        places: () => this.#places,
+        open: (game, id) => this.#wake(game, id),
+      })
   }
 
   /** Call this when the cluster's members have changed. A shard that is gone may have known of worlds that are due. */

@@ -118,7 +118,7 @@ export class RoomKicks {
   async #worldsOf(id: string): Promise<StoredWorld[]> {
     const { host, saves, timer } = this.#parts
     if (saves === undefined) return []
-    const database = saves.quietDatabase
+    const database = saves.worlds.database
     const worlds: StoredWorld[] = []
     for (const { game, rules } of host.games.all) {
       const key = worldKey(game.id, id)

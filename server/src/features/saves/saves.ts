@@ -61,17 +61,25 @@ export interface SavesOptions {
   readonly isVolatile?: boolean
 }
 
+/** What a server does with persistent worlds outside of their rooms. */
+interface ServerWorlds {
+  /** For requests about sleeping worlds, whose failure is no outage. */
+  readonly database: Database
+  /** From now on, a single server gives up a world that the next one asks for. */
+  drain(): void
+  /** Begins to wake the worlds of the games that `check` has got. Undefined if none has `lasting`. */
+  wakeForTimers(rooms: WakingRooms): WorldWaker | undefined
+}
+
 /** The fractions of its multiples are spread evenly, however many there are. */
 const GOLDEN_RATIO = 1.618034
 const POLL_MS = 20
 
 export class Saves {
   readonly database: Database
-  /** @internal The same, for a request whose failure is no outage. */
-  readonly quietDatabase: Database
   readonly boards: LeaderboardCache
   /** @internal */
-  readonly worlds: WorldTakeoverRequests
+  readonly worlds: ServerWorlds
   /** @internal */
   readonly outbox: Outbox
   /** @internal */
@@ -86,6 +94,7 @@ export class Saves {
   ranking: Ranking | undefined
   readonly #options: SavesOptions
   readonly #host: LoadHost
+  readonly #takeovers: WorldTakeoverRequests
   readonly #runs = new Map<SaveSession, SaveRowLoader>()
   readonly #definitions = new Map<string, Definition>()
   /** The timers that have not run yet. Undefined once the server has stopped. */
@@ -102,7 +111,7 @@ export class Saves {
     this.#options = options
     this.database = new Database(store, timer, log)
     this.boards = new LeaderboardCache(this.database, timer)
-    this.worlds = new WorldTakeoverRequests(options.passesWorlds === true, options.region)
+    this.#takeovers = new WorldTakeoverRequests(options.passesWorlds === true, options.region)
     if (options.region !== undefined) this.#spare = new PrewarmedSaveSession(this.database)
     const drawId = () => `${entropy().toString(36)}-${entropy().toString(36)}`
     // A shard without a name is like no other.
@@ -118,7 +127,11 @@ export class Saves {
     })
     this.blamed = new BlamedRows(store, log)
     const quietDatabase = new Database(store, timer, () => {})
-    this.quietDatabase = quietDatabase
+    this.worlds = {
+      database: quietDatabase,
+      drain: () => this.#takeovers.drain(),
+      wakeForTimers: (rooms) => this.#wakerOf(rooms),
+    }
     const runs = () => [...this.#runs.keys()].flatMap(({ id }) => id ?? [])
     this.absentShards = new AbsentShards({ database: quietDatabase, log, mayAct, runs, nowMs: () => timer.nowMs() })
     this.#host = {
@@ -194,8 +207,7 @@ export class Saves {
     this.outbox.start(outboxServerOf(this, dispatcher))
   }
 
-  /** @internal Begins to wake the worlds of the games that `check` has got, when their timers are due. */
-  wakeWorlds(rooms: WakingRooms): WorldWaker | undefined {
+  #wakerOf(rooms: WakingRooms): WorldWaker | undefined {
     const { store, timer, log } = this.#options
     const games = this.games.filter(({ rules }) => rules.lasting)
     const database = new Database(store, timer, () => {})
@@ -235,11 +247,11 @@ export class Saves {
     const allFields = () =>
       this.games.filter(({ rules }) => rules.character?.definition === definition).flatMap(savedFieldsOf)
     const isHandledOnServer = (name: string) => this.games.some(({ rules }) => deliveryNamesOf(rules).includes(name))
-    const { quietDatabase } = this
+    const { quietDatabase = database } = this.#host
     return new RoomSaves(
       { run, loads, owned, settled, allFields, isHandledOnServer, database, quietDatabase },
       parts,
-      lasts ? this.worlds : undefined,
+      lasts ? this.#takeovers : undefined,
       home,
     )
   }

@@ -227,7 +227,8 @@ function* converted(next: NextVersion, keyframe: MovingRoom, sleptMs: number): I
   const ticks = Math.min(MAX_SLEPT_TICKS, Math.round((ms * next.game.tickRate) / 1000))
   const replica = yield* upgradeReplica(next, { ...origin, evicted, tick: countAnewIfDue(old, ticks) }, old)
   // As in an idle period, the ticks count as run. So timers, timer fields and `room.tick` agree.
-  replica.skipTo(replica.tick + ticks)
+  replica.restsUntil = replica.tick + ticks + 1
+  replica.skipRest(Number.POSITIVE_INFINITY)
   markEvicted(replica, evicted, next.game.maxPlayers)
   return replica
 }

@@ -160,13 +160,9 @@ export class RoomReplica implements StandbyReplica {
     assert(this.waiting === 0 || this.isDamaged, 'a copy skips ticks only after it has applied all records')
     const { match, restsUntil = 0 } = this
     const dueTick = Math.floor(((clusterMs - match.book.epochMs) * this.game.tickRate) / 1000)
-    this.skipTo(Math.min(dueTick, restsUntil - 1))
-  }
-
-  /** Counts the ticks up to `tick` as run, without a change. */
-  skipTo(tick: number): void {
-    if (tick <= this.match.tick || this.isDamaged) return
-    this.match.skipTo(tick)
+    const tick = Math.min(dueTick, restsUntil - 1)
+    if (tick <= match.tick || this.isDamaged) return
+    match.skipTo(tick)
     this.newest = tick
   }
 
