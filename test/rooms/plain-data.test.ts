@@ -169,6 +169,25 @@ it('any string is a key', async () => {
   expect(() => call(() => (state.deck[-1] = card(1)))).toThrow('room.state.deck cannot keep the key "-1"')
 })
 
+it('any string is a key of an empty object in the call that assigns it', async () => {
+  const { state, call } = await table()
+  const words = ['__proto__', 'constructor']
+  const [outer, inner]: Record<string, { n: number }>[] = [{}, {}]
+  call(() => {
+    state.any = outer
+    state.words = { round: null }
+    state.words.round ??= inner
+    for (const votes of [outer, inner] as Record<string, { n: number }>[])
+      for (const word of words) {
+        votes[word] ??= { n: 0 }
+        votes[word].n++
+      }
+  })
+  for (const votes of [state.any, state.words.round])
+    expect(Object.entries(Object(votes))).toEqual(words.map((word) => [word, { n: 1 }]))
+  expect([Object.getPrototypeOf(outer), 'n' in {}, 'n' in Object]).toEqual([Object.prototype, false, false])
+})
+
 describe('limits', () => {
   const PLACES: [string, number, (table: Table, value: unknown) => unknown][] = [
     ['room.state.any', 262_144, ({ state }, value) => (state.any = value)],

@@ -169,7 +169,7 @@ export class JoinedLobby implements Lobby {
 
   #find(text: string, how: { readonly looks?: true }): Promise<LobbyPlace> {
     if (typeof text !== 'string') return this.#askPlace({ t: 'find', room: text })
-    const room = pastedName(text, ROOM_CODE_LENGTH).replaceAll('.', '')
+    const room = pastedName(text, ROOM_CODE_LENGTH).replace(/\./g, '')
     if (isRoomId(room)) return this.#askPlace({ t: 'find', room, ...how })
     const problem = `${JSON.stringify(text.slice(0, 80))} names no room.`
     return Promise.reject(new NetError('ROOM_NOT_FOUND', problem, 'Check the code or the link.'))

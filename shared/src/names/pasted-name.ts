@@ -27,18 +27,21 @@ export function pastedName(text: string, length: number): string {
   const name = bareName(part)
   if (/^[\w.-]+$/.test(name) && !/\s/.test(part)) return name
   const words = part.split(/[^\w\p{Pd}\p{Cf}]+/u).map(pastedId)
-  const codes = words.filter((word) => isCode(pastedCode(word.split('-').at(-1) ?? ''), length))
+  const codes = words.filter((word) => isCode(codeAfterRegion(word), length)).reverse()
   // An ordinary word can have the form of a code, as "secret" does.
-  const code =
-    codes.findLast((word) => /\d/.test(word)) ?? codes.findLast((word) => word === word.toUpperCase()) ?? codes.at(-1)
+  const code = codes.find((word) => /\d/.test(word)) ?? codes.find((word) => word === word.toUpperCase()) ?? codes[0]
   return code ?? bareName(part.replace(/^.*:/s, ''))
 }
 
 /** Leaves out a region that is set apart, because a request has no space for a long name. */
 export function pastedPartyCode(typed: string): string {
   const name = pastedName(typed, PARTY_CODE_LENGTH)
-  const [whole, last] = [pastedCode(name), pastedCode(name.split('-').at(-1) ?? '')]
+  const [whole, last] = [pastedCode(name), codeAfterRegion(name)]
   return whole.length > PARTY_CODE_LENGTH + 1 && isCode(last, PARTY_CODE_LENGTH) ? last : whole
+}
+
+function codeAfterRegion(name: string): string {
+  return pastedCode(name.slice(name.lastIndexOf('-') + 1))
 }
 
 /** Malformed percent-encoding stays as it is. */

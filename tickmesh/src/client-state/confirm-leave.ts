@@ -129,7 +129,7 @@ class LeaveGuard implements AddressGuard {
     if (history.length > this.#length && this.holds()) return this.#addEntry(location.href, steps + 2)
     const isBack = markNow() === BELOW && steps !== BELOW && location.href === this.href
     if (!isBack) return this.#remember()
-    // The player must not need a second press for an entry that only the guard wanted.
+    // No question is needed. Skipping our extra history entry lets one press of Back leave.
     if (!this.holds()) return this.#goBack(steps - 1, steps)
     // Chrome's Back button would skip an entry that the page adds now, without a click.
     history.forward()

@@ -149,7 +149,9 @@ export class TestMatch<S extends Shape> implements Play {
   get room(): Room<S> {
     const room = this.#lab.host.rooms.get(ROOM)
     if (room !== undefined) return room
-    throw new Error('the match has no room. It begins when the first player joins, and ends when the rules close it.')
+    throw new Error(
+      'the match has no room. It begins when the first player joins, and ends when the rules close it, or when a persistent room sleeps. For a room with another id, use match.roomOf(game, id).',
+    )
   }
 
   /** Any room, as the rules of its game have it: `match.roomOf(cave, 'cave-7')`. */

@@ -13,8 +13,8 @@ export interface WaitingRoomOptions<S extends Shape> {
    * refuse, throw `new NetError('REQUEST_REFUSED', why)`. It may be `async`, like other rules.
    */
   start(room: Room<S>, players: Player<S>[]): unknown
-  /** Whether the host may kick `player` now. By default, it may while the room waits. It never may in a ranked match. */
-  mayKick?(room: Room<S>, player: Player<S>): boolean
+  /** Whether the host may kick `target` now. By default, it may while the room waits. It never may in a ranked match. */
+  mayKick?(room: Room<S>, target: Player<S>): boolean
   /** How many players a game needs, including bots. 1 by default. */
   readonly minPlayers?: number
   /** What a kicked player reads. */

@@ -18,5 +18,5 @@ export const CHARACTER_FORMAT: DataFormat = {
   tooLarge: (problem) => new NetError('TOO_LARGE', problem, `Save at most ${MAX_BYTES} bytes of JSON.`),
 }
 
-/** How many times the limit of changes a stored character may take. A note to a standby holds only 264 kB. */
+/** A stored character may be this many times as large as a change may make it. It must fit a message of 264 kB to a standby. */
 export const LOADING_SLACK = 4

@@ -11,7 +11,7 @@ type Created = Readonly<Record<string, unknown>>
 /** The `options` of the lobby's `create` stand under this name among the attributes. The lobby lists no object. */
 export const UNLISTED = 'tickmesh:options'
 
-/** What a room is made with that wakes for a timer. It then takes those of its world. No client can give an object. */
+/** Marks a room that a timer wakes, and that then loads its saved options. No client can forge it, because it has an object. */
 export const FOR_TIMER: Created = { 'tickmesh:wake': {} }
 
 export function isForTimer(created: Created | undefined): boolean {

@@ -79,8 +79,9 @@ function takenOut(item: unknown, draft: Draft): unknown {
 /** What `draft` keeps for a value. The rules can read an object on loan directly, so it gets no bare draft. */
 function kept(value: unknown, draft: Draft): unknown {
   if (!isContainer(value)) return value
-  if (draft.loan !== undefined) return draftOf(value)?.loan?.object ?? value
-  return treeOf(draft).editor.slotFor(value, draft)
+  const slot = treeOf(draft).editor.slotFor(value, draft)
+  if (slot instanceof Draft) slot.loan?.inheritNothing()
+  return draft.loan === undefined ? slot : (draftOf(value)?.loan?.object ?? value)
 }
 
 function announce(draft: Draft, key?: Key): void {

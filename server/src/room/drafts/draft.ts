@@ -47,7 +47,7 @@ export class Draft {
   loan: Loan | undefined = undefined
   /** The items, with a draft for each array or object that has one. Made when they are first needed. */
   slots: Container | undefined = undefined
-  /** Set if the running edit has changed it, or a part of it: an array's earlier slots, or an object's replaced ones. */
+  /** The slots before the running edit, for its undo: all of an array, or an object's changed ones. Unset if nothing in it has changed. */
   replaced: unknown[] | Map<Key, unknown> | undefined = undefined
   proxy: Container | undefined = undefined
 

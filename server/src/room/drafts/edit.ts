@@ -72,7 +72,7 @@ export class Edit {
 
   /** `versions` has the next version of each tree. If this throws, the edit can only be undone. */
   advance(versions: ReadonlyMap<DraftTree, object>): void {
-    // An object stays with the last tree that has it, which must not be that of a player who leaves.
+    // The trees of leaving players come first, so that an object which two trees share ends up in the one that stays.
     for (const isCurrent of [false, true])
       for (const [tree, version] of versions)
         if (tree.isCurrent === isCurrent) this.#follow(tree.root, version as Container, tree)

@@ -66,7 +66,7 @@ class VersionMaker {
     this.#valuesLeft = slack * format.maxValues
   }
 
-  /** Returns the version of `given`, which replaces `was`. */
+  /** Returns a frozen copy of `given`, which reuses the unchanged parts of `was`. */
   part(given: unknown, was: unknown, depth: number): unknown {
     if (!isContainer(given)) return this.#leaf(given, was, depth)
     const draft = draftOf(given)

@@ -17,8 +17,19 @@ export class Loan {
   /** From the first write on: the items that the object had, and those that it has unless the rules change it directly. */
   #copies: { readonly original: Container; readonly expected: Container } | undefined = undefined
 
+  /** Set while the object inherits nothing. */
+  #prototype: object | null = null
+
   constructor(object: Container) {
     this.object = object
+  }
+
+  /** `(state.votes ??= {})[word]` uses the object itself. So it, too, must take any word as a key until the commit. */
+  inheritNothing(): void {
+    const { object } = this
+    if (Array.isArray(object) || !Object.isExtensible(object) || sizeOf(object) > 0) return
+    this.#prototype ??= Object.getPrototypeOf(object)
+    Object.setPrototypeOf(object, null)
   }
 
   write<Result>(apply: (container: Container) => Result): Result {
@@ -32,6 +43,9 @@ export class Loan {
   }
 
   end(): void {
+    // This fails if the rules have frozen the object meanwhile.
+    if (this.#prototype !== null) Reflect.setPrototypeOf(this.object, this.#prototype)
+    this.#prototype = null
     if (this.#copies === undefined) return
     const { original, expected } = this.#copies
     this.#copies = undefined

@@ -24,7 +24,7 @@ export const VIEW_FAILED: CloseReason = {
   message: 'The game has an error, so it cannot show you the match. Try again in a minute.',
 }
 
-/** What the rules learn. The player keeps its seat for this code. */
+/** The reason that `onDisconnect` gets. With `CONNECTION_LOST`, the player keeps its seat. */
 const LOST_TO_VIEW: CloseReason = { code: 'CONNECTION_LOST', message: "The player's `view` has failed." }
 
 /** `view` has thrown the `cause`, or has returned something that is refused. */

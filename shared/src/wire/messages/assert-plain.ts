@@ -14,18 +14,18 @@ function problemIn(value: unknown, limits: PlainLimits): Unserializable | undefi
   return findUnserializable(value, { maxDepth: MAX_PLAIN_DEPTH, ...limits, fields })
 }
 
-function predicateOf({ place, problem }: Unserializable): string {
+function describeProblem({ place, problem }: Unserializable): string {
   return place === '' ? problem : `is not plain data: ${place} ${problem}`
 }
 
 /** Returns what is wrong with `value`, such as "is not plain data: hand[2] is NaN", or undefined. */
 export function plainProblem(value: unknown, limits: PlainLimits = {}): string | undefined {
   const found = problemIn(value, limits)
-  return found && predicateOf(found)
+  return found && describeProblem(found)
 }
 
 /** Throws BAD_ARGUMENT if `value` is not plain data within the limits. `name` says what it is, such as "the identity". */
 export function assertPlain(value: unknown, name: string, limits: PlainLimits = {}): asserts value is Plain {
   const found = problemIn(value, limits)
-  if (found !== undefined) throw new NetError('BAD_ARGUMENT', `${name} ${predicateOf(found)}.`, found.remedy)
+  if (found !== undefined) throw new NetError('BAD_ARGUMENT', `${name} ${describeProblem(found)}.`, found.remedy)
 }
