@@ -177,9 +177,10 @@ describe('beside the old server', () => {
   it('a server without rooms lets the database sleep', async () => {
     const { rig, ann } = await playing(RENDER)
     await rig.finish(ann.leave())
-    await rig.run(30_000)
+    // In its first minutes, a server looks a few times for the timers of worlds that its predecessor has left.
+    await rig.run(360_000)
     const { transactions } = rig.database.counts
-    await rig.run(30_000)
+    await rig.run(400_000)
     expect(rig.database.counts.transactions).toBe(transactions)
     expect((await rig.join('trader-0', 'town')).open).toBe(true)
   })
