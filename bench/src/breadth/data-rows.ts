@@ -50,7 +50,14 @@ interface Big {
   table: Line[]
 }
 
-/** 200 calls on a private state. The same code also runs on ordinary objects, with and without a copy for each call. */
+/** The least that noticing each write costs: proxies that only pass reads and writes on. */
+function proxied<Data extends object>(data: Data): Data {
+  for (const [key, part] of Object.entries(data))
+    if (typeof part === 'object' && part !== null) Reflect.set(data, key, proxied(part))
+  return new Proxy(data, { get: (own, key) => Reflect.get(own, key), set: (own, key, to) => Reflect.set(own, key, to) })
+}
+
+/** 200 calls on a private state. The same code also runs on ordinary objects: bare, with a copy for each call, and behind proxies. */
 function againstPlain(
   name: string,
   initial: (size: number) => Partial<Big>,
@@ -68,12 +75,13 @@ function againstPlain(
         timed(() => {
           for (let n = 0; n < 200; n++) call(n)
         })
-      const [plain, copied] = [make(), make()]
+      const [plain, copied, watched] = [make(), make(), proxied(make())]
       const { cpuMs: plainMs } = await calls((n) => run(plain, n))
       const { cpuMs: copiedMs } = await calls((n) => [structuredClone(copied), run(copied, n)])
+      const { cpuMs: proxiesMs } = await calls((n) => run(watched, n))
       const { cpuMs } = await calls((n) => room.call(() => void run(room.state, n)))
       // The clock cannot time a single write to an ordinary object.
-      const ofPlain = plainMs < 1 ? {} : { 'x plain': cpuMs / plainMs }
+      const ofPlain = plainMs < 1 ? {} : { 'x plain': cpuMs / plainMs, 'x bare proxies': cpuMs / proxiesMs }
       return { cpuMs, also: { ...ofPlain, 'x plain with undo': cpuMs / copiedMs } }
     },
   }
