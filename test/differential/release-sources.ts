@@ -26,7 +26,10 @@ export function extract(commit: string, paths: readonly string[]): string {
   return release
 }
 
-/** Like `extract`, but with the release's own packages, which then import each other. */
+/**
+ * Like `extract`, but with the release's own packages, which then import each other. They use today's libraries, so
+ * test/package.json keeps `mutative` for them.
+ */
 export function unpackRelease(commit: string, ...otherPaths: string[]): string {
   const release = extract(commit, [...Object.values(PACKAGES), 'tickmesh', 'package-lock.json', ...otherPaths])
   mkdirSync(join(release, 'node_modules/@tickmesh'), { recursive: true })

@@ -69,8 +69,7 @@ export class Bans {
     for (const { seats } of this.#rooms.values()) for (const { who } of seats.players) yield who.identity
   }
 
-  /** Whether a ban could remove a client, or a player whose seat is kept. */
-  /** Kicks count, because an erasure must reach them. */
+  /** Whether a ban could remove a client, or a player whose seat is kept. Kicks count, because an erasure must reach them. */
   #hasPeople(): boolean {
     for (const { info } of this.#clients) if (info.isBot !== true) return true
     for (const { seats, kicks } of this.#rooms.values())

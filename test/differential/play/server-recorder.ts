@@ -13,6 +13,9 @@ export const rowsOf = (world: object, type: string): Row[] =>
 /** Grids are large, so they are read only once in this many ticks. */
 const GRID_TICKS = 30
 const GROUPS_OF_HOOKS = ['commands', 'messages', 'timers', 'effects']
+/** The release's `withWaitingRoom` adds or wraps these, so they are not the game's own. Their results are still compared. */
+const OF_WAITING_ROOM =
+  /^(on(Join|Leave|Disconnect|Reconnect|Restore)|messages\.(ready|kick)|timers\.waitingRoomHostAway)$/
 
 export class ServerRecorder {
   tick = 0
@@ -66,11 +69,13 @@ export class ServerRecorder {
 
   /** Adds no hook, because a room with `onTick` never goes idle. */
   withNotedHooks(rules: Rules): Rules {
+    const hasWaitingRoom = 'waitingRoomHostAway' in Object(Reflect.get(rules, 'timers'))
     const wrapAll = (hooks: object, prefix: string): object =>
       Object.fromEntries(
         Object.entries(hooks).map(([name, hook]) => {
           if (prefix === '' && GROUPS_OF_HOOKS.includes(name)) return [name, wrapAll(hook, `${name}.`)]
           if (typeof hook !== 'function' || (prefix === '' && !/^on[A-Z]/.test(name))) return [name, hook]
+          if (hasWaitingRoom && OF_WAITING_ROOM.test(prefix + name)) return [name, hook]
           const noted = (...given: unknown[]) => {
             this.note('hooks', [prefix + name, ...given.slice(1).map(shortly)], this.tick + 1)
             return hook(...given)
