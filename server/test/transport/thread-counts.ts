@@ -14,10 +14,16 @@ const load = (webrtc: WebRtcOptions) =>
     openTimeoutMs: 120_000,
     onDefect: nothing,
   })
-const threads = () =>
-  readdirSync('/proc/self/task').filter((id) =>
-    /RTC|SCTP|juice/.test(readFileSync(`/proc/self/task/${id}/comm`, 'utf8')),
-  ).length
+const threads = () => readdirSync('/proc/self/task').filter((id) => /RTC|SCTP|juice/.test(nameOf(id))).length
+
+function nameOf(thread: string): string {
+  try {
+    return readFileSync(`/proc/self/task/${thread}/comm`, 'utf8')
+  } catch {
+    // The thread has ended since the listing.
+    return ''
+  }
+}
 
 const withIceServers = await load({ iceServers: ['stun:127.0.0.1:9'] })
 const transport = await load({})
