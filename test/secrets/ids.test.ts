@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 const LONG = { tags: ['long'] }
 const TRAPS = 120
 
-/** A trap is hidden until the rules show it. By then it has no owner. */
+/** The rules reveal a trap only after it has lost its owner, so only its id could tell who laid it. */
 const LAYS = {
   'without an owner': (ctx) => ctx.spawn('trap', { owner: 0 }),
   'and disowns': (ctx) => Object.assign(ctx.spawn('trap', {}), { owner: 0 }),

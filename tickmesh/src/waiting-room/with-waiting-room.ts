@@ -13,7 +13,7 @@ export interface WaitingRoomOptions<S extends Shape> {
    * refuse, throw `new NetError('REQUEST_REFUSED', why)`. It may be `async`, like other rules.
    */
   start(room: Room<S>, players: Player<S>[]): unknown
-  /** Whether the host may kick `target` now. By default, it may while the room waits. It never may in a ranked match. */
+  /** Return true to let the host kick `target`. The default is `isWaiting`. The server ignores kicks during a ranked match. */
   mayKick?(room: Room<S>, target: Player<S>): boolean
   /** How many players a game needs, including bots. 1 by default. */
   readonly minPlayers?: number

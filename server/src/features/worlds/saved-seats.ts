@@ -50,7 +50,7 @@ export class SavedSeats implements RoomFeature, StateOwner {
   #waiting: ServerPlayer[] = []
   /** The rows with `leavesWith`. */
   readonly #evicted: SavedSeat[] = []
-  /** By player: the tick in which its seat has ended while the room slept. */
+  /** Maps each player whose seat expired while the room slept to the tick of that expiry. */
   readonly #expired = new Map<string, number>()
   /** `due` from the wake until its first tick, and `running` until the seats that have ended have left. */
   #catchingUp: 'due' | 'running' | 'done' = 'done'

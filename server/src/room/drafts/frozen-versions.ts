@@ -47,7 +47,7 @@ export function nextVersion<Value>(
 const NONE: Container = Object.freeze({})
 
 class VersionMaker {
-  /** By how much the new version is larger than the one before. */
+  /** The new version's size minus that of the previous one. */
   bytes = 0
   count = 0
   readonly #format: DataFormat
@@ -55,7 +55,7 @@ class VersionMaker {
   /** How much more the new version may have. Only the parts that are looked at count, so the work is bounded, too. */
   #bytesLeft: number
   #valuesLeft: number
-  /** By depth: the key that is being read, and the container that has it. */
+  /** These stacks hold the keys and containers from the root to the current value, so that an error can name its path. */
   readonly #path: Key[] = []
   readonly #containers: object[] = []
 

@@ -7,7 +7,7 @@ import { SweptHitFinder } from './swept-hit-finder.ts'
 export class SweptQueries implements PathSweep {
   readonly #world: World
   readonly #skipped: SkippedPaths
-  /** By entity type. */
+  /** Caches one query for each entity type, at the type's index. */
   readonly #queries: RadiusQuery[] = []
   /** The x, y and radius that `#meets` tests. */
   readonly #circle = new Float64Array(3)

@@ -60,7 +60,7 @@ export class MessageInbox {
   readonly ofTick: AppliedMessage[] = []
   /** The messages of a crash file. The next tick gives them to the rules, without counting them. */
   repeated: AppliedMessage[] = []
-  /** By name: what a feature does with a message for which the rules have no handler. */
+  /** Maps message names to a feature's handlers. The inbox calls one only if the rules have no handler of that name. */
   builtIn: ReadonlyMap<string, BuiltInHandler> | undefined = undefined
   private readonly match: Match
   private readonly hookRunner: HookRunner

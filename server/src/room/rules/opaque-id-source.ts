@@ -25,7 +25,7 @@ export class OpaqueIdSource implements OpaqueIds {
   readonly #seatHash: KeyedHash
   readonly #idHash: KeyedHash
   readonly #blockHash: KeyedHash
-  /** By seat. */
+  /** Caches each seat's secret until its player changes. */
   readonly #secrets: (IdSecret | undefined)[] = []
   /** For each type and owner: the last tick in which the rules have spawned such an entity, and how many. */
   readonly #counts: Int32Array

@@ -82,7 +82,7 @@ function utf16Of(key: string): Uint8Array {
   return new Uint8Array(2 * key.length).map((_, at) => key.charCodeAt(at >> 1) >> (at % 2 ? 0 : 8))
 }
 
-/** Returns the first part of `value` that breaks the rules. By default, they are those of a control message. */
+/** Returns the first part of `value` that breaks `rules`, which default to the limits of a control message. */
 export function findUnserializable(value: unknown, rules: Partial<DataRules> = {}): Unserializable | undefined {
   const {
     fields = fieldsOf,

@@ -44,7 +44,7 @@ export const savedSeats: MakeFeature = (stage) => {
   const lostMatches = new Map<string, number>()
   const fence = new Fence(stage, setBack)
   let beganMs = 0
-  /** By room: when its alarm is due, until it has run. */
+  /** Maps each room with a pending alarm to the time when that alarm is due. */
   const alarms = new Map<string, number>()
   const rooms = () => stage.running().filter(({ id }) => savesSeats(stage, id))
   const pages = () => stage.pages().filter(({ room }) => savesSeats(stage, room.id))

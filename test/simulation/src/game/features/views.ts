@@ -14,7 +14,7 @@ import { indexOf, upTo } from './core.ts'
 
 const CONFIDE_MS = { usual: 1_500, calm: 6_000 }
 
-/** By team: the key to which its oldest line moves. */
+/** Each team moves its oldest line to one of these keys. */
 const ODD_KEYS = ['__proto__', 'constructor', '\ud83d']
 
 function view({ presses, recent, players, lines, loot }: Readonly<SimState>, player: Viewer | undefined): SimView {
